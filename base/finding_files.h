@@ -8,6 +8,8 @@
 /* The first line of a finding's scenario is this text, the message of its failure, and a full stop. */
 #define FINDING_FAILURE_LEAD  "# Failure: "
 #define FINDING_FAILURE_BYTES 1024
+/* The first line of passing.yaml begins with this text. */
+#define FINDING_PASSING_LEAD "# This passes. It is minimal.yaml"
 
 /* The paths of the failing and the passing run. A path is "" if the folder lacks that run. */
 struct finding_files {

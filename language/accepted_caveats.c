@@ -2,6 +2,7 @@
 #include "language/accepted_caveats.h"
 
 #include "language/caveat_kinds.h"
+#include "language/timeline/added_items.h"
 #include "language/vms/scenario_images.h"
 
 #include <fnmatch.h>
@@ -30,7 +31,8 @@ void accepted_caveats_check(const struct scenario *scenario, struct diagnostics 
 {
     for (uint32_t i = 0; i < scenario->accept_count; i++) {
         const struct scenario_word *entry = &scenario->accept[i];
-        if (entry->text != NULL && caveat_kind_of(entry->text) == CAVEAT_KINDS) {
+        if (entry->text != NULL && caveat_kind_of(entry->text) == CAVEAT_KINDS &&
+            strcmp(entry->text, ADDED_ITEMS_MARK) != 0) {
             refuse_word(entry, diagnostics);
         }
     }

@@ -89,7 +89,8 @@ void oracle_check(struct oracle_run *oracle, sim_time now, bool holds, const cha
     }
 }
 
-void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, const char *what)
+static void keep_violation(struct oracle_run *oracle, sim_time now, const char *claim,
+                           const char *what, bool is_sequel)
 {
     struct oracles *all = oracle->all;
     const size_t row = (size_t)(oracle - all->runs);
@@ -106,6 +107,7 @@ void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, 
         .at = now,
         .claim = arena_copy(&all->arena, claim, strlen(claim)),
         .what = arena_copy(&all->arena, what, strnlen(what, sizeof oracle->verdict.what - 1)),
+        .is_sequel = is_sequel,
     };
     if (all->last_violations[row] != NULL) {
         all->last_violations[row]->next = added;
@@ -113,6 +115,16 @@ void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, 
         all->first_violations[row] = added;
     }
     all->last_violations[row] = added;
+}
+
+void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, const char *what)
+{
+    keep_violation(oracle, now, claim, what, false);
+}
+
+void oracle_violate_as_sequel(struct oracle_run *oracle, sim_time now, const char *what)
+{
+    keep_violation(oracle, now, what, what, oracle->verdict.held == TRUTH_FALSE);
 }
 
 bool oracle_skip_if(struct oracle_run *oracle, enum skip_reason excuse, bool applies)

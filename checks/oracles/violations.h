@@ -15,10 +15,14 @@ struct oracle_violation {
     sim_time at;
     const char *claim; /* The claim as its author worded it, or "" if it is the oracle's own. */
     const char *what;  /* As in struct oracle_verdict. */
+    /* It may follow from the oracle's earlier violations, so it counts only if a baseline has them. */
+    bool is_sequel;
 };
 
 /* Reports a violation as oracle_check does, and keeps the violation if it is the first of `claim`. */
 void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, const char *what);
+/* Does the same for a violation that is a sequel, unless it is the oracle's first. */
+void oracle_violate_as_sequel(struct oracle_run *oracle, sim_time now, const char *what);
 /* Returns the oracle's kept violations, the earliest first, or NULL if it has kept none. */
 const struct oracle_violation *oracles_violations(const struct oracles *oracles,
                                                   enum oracle oracle);

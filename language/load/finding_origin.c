@@ -3,6 +3,7 @@
 #include "base/finding_files.h"
 #include "base/text_file.h"
 #include "language/loader.h"
+#include "language/timeline/added_items.h"
 #include "language/yaml/yaml_extends.h"
 
 #include <stdlib.h>
@@ -103,11 +104,11 @@ static void apply_scenario(struct scenario_tree *tree, const struct yaml_node *s
         diagnostics_quote(scenario->text, quoted));
 }
 
-/* Returns whether a text has the heading of a finding. The user may have put comments before it. */
-static bool has_heading(const char *text, size_t length)
+/* Returns whether a line of the text begins with `heading`. The user may have put comments before it. */
+static bool has_heading(const char *text, size_t length, const char *heading)
 {
     const size_t mark_bytes = sizeof "\xef\xbb\xbf" - 1;
-    const char *lead = memmem(text, length, FINDING_FAILURE_LEAD, strlen(FINDING_FAILURE_LEAD));
+    const char *lead = memmem(text, length, heading, strlen(heading));
     return lead != NULL && (lead <= text + mark_bytes || lead[-1] == '\n');
 }
 
@@ -115,6 +116,11 @@ void finding_origin_apply(struct scenario_tree *tree, const char *text, size_t l
                           struct diagnostics *diagnostics)
 {
     struct yaml_node *finding = yaml_tree_get(tree->root, "finding");
+    const bool tells_failure = has_heading(text, length, FINDING_FAILURE_LEAD);
+    if (finding != NULL || tells_failure || has_heading(text, length, FINDING_PASSING_LEAD)) {
+        added_items_mark(&tree->arena, tree->root);
+    }
+
     const struct yaml_node *scenario =
         finding != NULL ? yaml_tree_remove(finding, "scenario") : NULL;
     if (scenario != NULL && !tree->ignore_files) {
@@ -124,8 +130,7 @@ void finding_origin_apply(struct scenario_tree *tree, const char *text, size_t l
         yaml_tree_remove(tree->root, "finding");
     }
 
-    if (finding == NULL && yaml_tree_get(tree->root, "images") != NULL &&
-        has_heading(text, length)) {
+    if (finding == NULL && yaml_tree_get(tree->root, "images") != NULL && tells_failure) {
         finding = arena_alloc(&tree->arena, sizeof *finding);
         *finding = (struct yaml_node){.kind = YAML_NODE_MAPPING, .place = tree->root->place};
         yaml_tree_put(tree->root, "finding", finding->place, finding);

@@ -11,13 +11,15 @@
  *  O2. The relative paths in the finding's file begin in the origin's folder. The key
  *      `finding.scenario` is then removed from the tree, and so is a `finding` without other keys.
  *  O3. A file with `images` that has the heading comment of a finding, but no key `finding`, gets an
- *      empty one. */
+ *      empty one.
+ *  O4. A file with that key, that heading or the heading of passing.yaml gets the mark of a plan, which
+ *      the findings of earlier releases lack (language/timeline/added_items.h). */
 #ifndef ORRERY_LANGUAGE_FINDING_ORIGIN_H
 #define ORRERY_LANGUAGE_FINDING_ORIGIN_H
 
 #include "language/load/scenario_tree.h"
 
-/* Applies O1 to O3 to a tree with all that it extends. `text` is that of its own file. */
+/* Applies O1 to O4 to a tree with all that it extends. `text` is that of its own file. */
 void finding_origin_apply(struct scenario_tree *tree, const char *text, size_t length,
                           struct diagnostics *diagnostics);
 /* Reports an error if `finding.failed` exceeds `finding.neighbours`, or if `--set` gave

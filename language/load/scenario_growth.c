@@ -200,11 +200,13 @@ static void free_idle_lenders(struct scenario *scenario,
 }
 
 /* Takes `written`, the names and the expectations that are judged at the end from a whole load
- * (G4). */
+ * (G4). It also takes `accept`, which says whether the new items make the scenario a plan. */
 static void take_whole(struct scenario *scenario, const struct scenario *whole)
 {
     scenario->written = whole->written;
     scenario->written_count = whole->written_count;
+    scenario->accept = whole->accept;
+    scenario->accept_count = whole->accept_count;
     scenario->name_count = whole->name_count;
     memcpy(scenario->names, whole->names, whole->name_count * sizeof *whole->names);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {

@@ -33,6 +33,7 @@ vms:
     starts-with-node: true
     stop-action: save
 seed: 706510
+accept: [added-faults]
 timeline:
 - {call: {machine: "array/controller1", name: rt_alloc, in: "iscsi_slices_reserve", task: "iSCSI worker"}, nth: 4, fault: {machine: array/controller1, freeze: true, for: 10s}, as: fuzz1}
 - {call: {machine: "node1", name: rt_wait, in: "settle", task: "storage"}, move-storage: {vm: db, to: array/common, as: vhdx, rate: 1000Mbit/s}, as: fuzz2}

@@ -29,6 +29,7 @@ vms:
     when-full: pause
 policy: {threshold: 0s, rounds: 3}
 thresholds: {array-commands: 2, disk-workers: 4}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {machine: array/controller1, crash: true, for: 10s}, as: fuzz6}
 end: {at: 100s}

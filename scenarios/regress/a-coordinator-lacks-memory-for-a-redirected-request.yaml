@@ -21,6 +21,7 @@ vms:
     memory: 1MiB
     disks: [{size: 1MiB, place: office/Volume1}]
     guest: {io: [{writes: 40%, rate: 25/s, depth: 16, span: 64KiB, flush-every: 4}]}
+accept: [added-faults]
 timeline:
 - {at: 3s, redirect: {volume: office/Volume1, for: 4s}}
 - {call: {machine: node1, name: rt_alloc, in: iscsi_slices_reserve, task: volume request}, nth: 16, fault: {machine: node1, call-fails: true, for: 1s}, as: fuzz1}

@@ -28,6 +28,7 @@ vms:
     node: node2
     memory: 1164KiB
     disks: [{size: 4MiB, place: office/Volume1, used: 3MiB, as: vhd}]
+accept: [added-faults]
 timeline:
 - {at: 6s, power: {machine: db, do: power-off}}
 - {at: 15s, delete-file: {volume: office/Volume1, path: db/disk1.vhd}, as: delete}

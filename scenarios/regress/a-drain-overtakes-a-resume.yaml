@@ -17,6 +17,7 @@ nodes:
 clusters:
   a: {nodes: [a2], witness: a-array/vote, isolation: 0s, quorum: dynamic, clock-error: 200000ppm}
 policy: qemu
+accept: [added-faults]
 timeline:
 - {at: 11840ms, drain: {node: a2, method: quick}, as: story7}
 - {at: 11.8s, resume-node: a2, as: fuzz2}

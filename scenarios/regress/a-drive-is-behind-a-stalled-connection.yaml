@@ -23,6 +23,7 @@ vms:
     disks: [{size: 1MiB, place: office/Volume1, used: 68KiB, as: vhd}]
     guest:
       io: [{writes: 50%, rate: 1/s, flush-every: 4, size: 28KiB, burst: 8, depth: 32, fua: 50%}]
+accept: [added-faults]
 timeline:
 - {at: 7s, replace-disk: node2/disk1, outcome: refused}
 - {at: 5s, fault: {machine: node1, reboot: true, for: 1ms}, as: fuzz1}

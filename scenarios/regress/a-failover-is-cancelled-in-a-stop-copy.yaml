@@ -35,6 +35,7 @@ vms:
     disks: [{size: 2MiB, as: part, bus: ide, place: a-array/other}]
     starts-with-node: true
     replica: {to: b1, every: 30s, points: 0, as: vhdx, first-copy: done}
+accept: [added-faults]
 timeline:
 - {at: 520ms, live-migrate: {vm: vm1, to: a2, storage: local}, as: story2}
 - {at: 7540ms, fail-over: {vm: vm1, how: planned}, as: story5}

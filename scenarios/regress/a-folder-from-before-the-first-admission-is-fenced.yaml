@@ -21,6 +21,7 @@ vms:
       io: [{writes: 60%, rate: 8/s, depth: 4, order: zipf, flush-every: 4}]
       ledgers: [{disk: 2, batch: 2, every: 1s, records: 64}]
 seed: 199197
+accept: [added-faults]
 timeline:
 - {at: 3s, every: 5s, times: 6, snapshot: db, as: hourly, outcome: any}
 - {at: 15s, delete-snapshot: {vm: db, name: hourly-2}}

@@ -9,6 +9,7 @@ clusters:
 vms:
   db: {cluster: office, node: node1, memory: 1536KiB}
   test1..test2: {cluster: office, node: node2..node3, memory: 1536KiB}
+accept: [added-faults]
 timeline:
 - {at: 6s, fault: {machine: node1, crash: true, for: 9s}}
 - {at: 10s, fault: {machine: node1, freeze: true, for: 50s}, as: fuzz3}

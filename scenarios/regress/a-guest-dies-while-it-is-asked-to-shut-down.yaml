@@ -12,6 +12,7 @@ vms:
     starts-with-node: true
     disks: [{size: 1MiB, as: vhdx, bus: scsi}]
     replica: {to: dr, every: 30s, points: 1, as: vhdx}
+accept: [added-faults]
 timeline:
 - {at: 7s, fail-over: {vm: db, how: planned}, outcome: failed}
 - {at: 1s, fault: {machine: db, freeze: true, for: 10s}, as: fuzz8}

@@ -8,6 +8,7 @@ vms:
     node: node1
     memory: 2MiB
     guest: {machine: pc, clock: 1MHz, boot: {program: watcher, cmdline: tolerance=10000000}}
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: pc, to: node2}, as: move}
 - {at: 2s, live-migrate: {vm: pc, to: node1}, as: back}

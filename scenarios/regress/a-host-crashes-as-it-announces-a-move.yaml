@@ -9,6 +9,7 @@ vms:
     memory: 1164KiB
     disks: [{size: 2MiB, as: fixed-vhdx, bus: scsi, place: local, used: 68KiB}]
     starts-with-node: true
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: a1, parallel: 1}, as: fuzz1, outcome: failed}
 - {when: fuzz1.end, return: fuzz1, as: fuzz1-undo}

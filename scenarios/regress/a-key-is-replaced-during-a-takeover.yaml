@@ -19,6 +19,7 @@ clusters:
     quorum: dynamic
     isolation: 0s
     volumes: {Data: {lun: array/data, needs-coordinator: false, pause-after: 5s}}
+accept: [added-faults]
 timeline:
 - {at: 20s, shut-down: {machine: right, for: 4s}}
 - {at: 20s, fault: {machine: array/controller1, store-latency: 5s, for: 20s}, as: fuzz1}

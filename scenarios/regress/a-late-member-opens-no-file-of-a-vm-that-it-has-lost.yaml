@@ -40,6 +40,7 @@ vms:
     - {size: 4MiB, as: vhdx, bus: scsi, place: a/Two}
     cluster: a
     replica: {to: b1, every: 30s, points: 2, as: part, first-copy: done}
+accept: [added-faults]
 timeline:
 - {at: 7340ms, resize-disk: {vm: vm1, disk: 2, size: 6MiB, side: primary}}
 - {at: 3ms, fault: {machine: a2, freeze: true, for: 4s}, as: fuzz3}

@@ -13,6 +13,7 @@ clusters:
 vms:
   big3: {cluster: office, node: node3, memory: 18MiB}
 seed: 532446
+accept: [added-faults]
 timeline:
 - {at: 0s, fault: {link: node1/lan, loss: 30%, for: 2s}, as: fuzz1}
 end: {at: 5s}

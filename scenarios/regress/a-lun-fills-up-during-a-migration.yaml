@@ -20,6 +20,7 @@ vms:
     memory: 2MiB
     disks: [{size: 4MiB, place: office/Volume1, as: vhd}]
     guest: {io: [{size: 64KiB, depth: 16, writes: 100%, order: sequential, rate: 1/s}]}
+accept: [added-faults]
 timeline:
 - {at: 14s, live-migrate: {vm: db, to: node2, storage: office/Volume1}, as: fuzz6}
 end: {at: 20s}

@@ -48,6 +48,7 @@ vms:
   spare1: {cluster: farm, memory: 2MiB}
   bystander: {cluster: "farm", memory: 128KiB}
 seed: 615988
+accept: [added-faults]
 timeline:
 - {at: 3s, join: n5}
 - {at: 8s, drain: {node: n1}, as: work}

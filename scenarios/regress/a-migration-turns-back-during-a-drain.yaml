@@ -6,6 +6,7 @@ nodes:
 vms:
   db: {node: node1, memory: 8MiB, starts-with-node: true}
   web: {node: node1, memory: 4MiB, starts-with-node: true}
+accept: [added-faults]
 timeline:
 - {at: 11s, live-migrate: {vm: web, to: node2}, outcome: failed}
 - {when: live-migrate1.step == resume, fault: {machine: node2, freeze: true, for: 2s}, as: fuzz2}

@@ -15,6 +15,7 @@ vms:
       balloon: {after: 2s, rate: 4MiB/s}
     state-file: always
 thresholds: {log-entries: 4}
+accept: [added-faults]
 timeline:
 - {at: 20s, live-migrate: {vm: web1, to: node3}, as: move, outcome: failed}
 - {call: {machine: "node3", name: rt_store_put, in: "save_snapshot", task: "cluster", object: "cluster/base", after: "cluster.applied"}, nth: 4, fault: {machine: node3, crash: true, for: 10s}, as: fuzz1}

@@ -22,6 +22,7 @@ vms:
     node: node2
     memory: 128KiB
     disks: [{size: 1MiB, place: office/Volume1, used: 68KiB}]
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {machine: node2, crash: true, for: 100ms}}
 - {at: 3s, fault: {machine: node2, crash: true, for: 100ms}}

@@ -30,6 +30,7 @@ vms:
     memory: 1MiB
     disks: [{size: 4MiB, place: office/Volume2, as: vhd}]
     guest: {io: [{writes: 50%, rate: 4/s}]}
+accept: [added-faults]
 timeline:
 - {at: 8s, fault: {disk: node2/disk1, dead: true, for: 16s}}
 - {at: 26s, storage-maintenance: node3}

@@ -12,6 +12,7 @@ vms:
     starts-with-node: true
     disks: [{size: 1MiB, as: part}]
     replica: {to: branch, every: 30s, points: 2, as: part}
+accept: [added-faults]
 timeline:
 - {at: 38s, fail-over: {vm: db, how: planned}}
 - {at: 39s, fail-over: {vm: db, how: unplanned}}

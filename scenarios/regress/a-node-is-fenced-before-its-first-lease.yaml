@@ -24,6 +24,7 @@ vms:
     memory: 128KiB
     disks: [{size: 1MiB, place: office/Volume1, as: vhd, parent: base.vhd}]
     guest: {io: [{writes: 80%, rate: 30/min, flush-every: 3}]}
+accept: [added-faults]
 timeline:
 - {at: 0s, fault: {machine: node1, store-latency: 2s, for: 20s}, as: fuzz4}
 - {at: 20ms, fault: {machine: share, reboot: true, for: 9s}, as: fuzz5}

@@ -10,6 +10,7 @@ vms:
   web1..web2: {cluster: office, node: node1..node2, memory: 256KiB, backup-service: false}
   bystander: {cluster: "office", memory: 128KiB}
 thresholds: {log-entries: 2}
+accept: [added-faults]
 timeline:
 - {at: 400us, fault: {machine: node3, store-latency: 10ms, for: 1s}, as: fuzz2}
 - {at: 80ms, fault: {link: node3/lan, delay: 200ms, for: 1s}, as: fuzz4}

@@ -8,6 +8,7 @@ clients:
   share: {nics: [lan]}
 clusters:
   office: {nodes: node*, witness: share, quorum: static}
+accept: [added-faults]
 timeline:
 - {at: 2s, patch: {cluster: office, reboot: 1s, rejoin: 20s, wait: 10s, max-failed: 0}}
 - {at: 100ms, evict: node1, as: fuzz4}

@@ -29,6 +29,7 @@ vms:
     node: node2
     memory: 1MiB
     disks: [{size: 1MiB, place: office/Volume1, as: vhdx}]
+accept: [added-faults]
 timeline:
 - {at: 3s, backup: {volume: office/Volume1}}
 - {at: 1s, quick-migrate: {vm: db, to: node3}, as: fuzz1}

@@ -64,6 +64,7 @@ vms:
     guest: {ledgers: [{disk: 3, records: 64, batch: 2, every: 3s}]}
     cluster: a
     replica: {to: b, points: 0, as: vhd}
+accept: [added-faults]
 timeline:
 - {at: 16040ms, power: {machine: vm2, do: power-off}, as: story7}
 - {at: 17040ms, fail-over: {vm: vm2, how: unplanned}}

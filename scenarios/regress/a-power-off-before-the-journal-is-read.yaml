@@ -22,6 +22,7 @@ vms:
     starts-with-node: true
     stop-action: shut-down
     replica: {to: b1, every: 30s, points: 0, as: vhd, rate: 1Mbit/s}
+accept: [added-faults]
 timeline:
 - {at: 3000ms, fail-over: {vm: vm4, how: planned}, as: story1, outcome: failed}
 - {at: 4020ms, power: {machine: vm4, do: power-off}}

@@ -89,6 +89,7 @@ vms:
     cluster: a
     replica: {to: b, every: 30s, points: 2, as: fixed-vhd, first-copy: {by: media, takes: 5s}}
 thresholds: {cached-blocks: 1}
+accept: [added-faults]
 timeline:
 - {at: 520ms, shut-down: {machine: a2, for: 6s}, as: story2, outcome: any}
 - {at: 820ms, power: {machine: vm1, do: power-off}, as: story3}

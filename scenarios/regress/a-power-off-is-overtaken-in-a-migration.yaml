@@ -7,6 +7,7 @@ clusters:
   office: {nodes: node*, heartbeat: {interval: 2s, threshold: 3}}
 vms:
   db: {cluster: office, node: node2, memory: 128KiB}
+accept: [added-faults]
 timeline:
 - {at: 80s, every: 10s, times: 2, patch: {cluster: office, reboot: 1s, rejoin: 20s, wait: 10s}, outcome: any}
 - {at: 80.2s, fault: {link: node2/lan, delay: 5s, direction: from, for: 1s}, as: fuzz7}

@@ -5,6 +5,7 @@ nodes:
 vms:
   db: {node: node1, memory: 128KiB, stop-action: save, starts-with-node: true}
 policy: {redirtied: skip, look-every: 4}
+accept: [added-faults]
 timeline:
 - {at: 1s, shut-down: {machine: node1, for: 1s}}
 - {call: {machine: "node1", name: rt_vm_disks_acquire, in: "read_state", task: "vm-order"}, power: {machine: db, do: power-off}, as: fuzz4}

@@ -30,6 +30,7 @@ vms:
       - {writes: 50%, rate: 1/s, flush-every: 4, size: 68KiB, fua: 50%, depth: 4, phases: [{at: 8.9s, for: 1500ms, rate: 15/s}]}
 policy: xen-2005
 thresholds: {journal-blocks: 12}
+accept: [added-faults]
 timeline:
 - {at: 1500ms, fault: {machine: node2, crash: true, for: 1s}}
 - {at: 6s, move-volume: {volume: office/Volume1, to: node3}}

@@ -22,6 +22,7 @@ vms:
       io:
       - {disk: 3, start: 2028KiB, size: 12KiB, align: 4KiB, writes: 70%, rate: 1/s, fua: 50%, flush-every: 3, depth: 4}
     replica: {to: branch, every: 30s, points: 3, consistent-every: 1h, as: vhd}
+accept: [added-faults]
 timeline:
 - {at: 1s, every: 11s, times: 4, replicate: db}
 - {at: 38s, power: {machine: db, do: power-off}}

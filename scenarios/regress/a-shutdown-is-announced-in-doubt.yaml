@@ -15,6 +15,7 @@ vms:
     node: node2..node3
     memory: 128KiB
     failover: {start-after: db, anti-affinity: web}
+accept: [added-faults]
 timeline:
 - {at: 5s, drain: {node: node1}, as: out}
 - {at: 6s, return: out}

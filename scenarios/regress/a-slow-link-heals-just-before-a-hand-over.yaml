@@ -19,6 +19,7 @@ vms:
     stop-action: save
     starts-with-node: true
     disks: [{size: 1MiB, as: vhdx, bus: scsi}]
+accept: [added-faults]
 timeline:
 - {at: 5s, live-migrate: {vm: web, to: h2, storage: array/own}}
 - {at: 14s, quick-migrate: {vm: web, to: h3}, outcome: failed}

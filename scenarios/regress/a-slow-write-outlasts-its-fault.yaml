@@ -16,6 +16,7 @@ vms:
     memory: 128KiB
     starts-with-node: true
     disks: [{size: 2MiB, place: filer/vms}]
+accept: [added-faults]
 timeline:
 - {at: 1s, quick-migrate: {vm: db, to: node2}, as: first}
 - {call: {machine: node2, name: rt_read_bytes, in: share_receive, task: share client, object: port 2049}, nth: 5, fault: {machine: node2, store-latency: 10s, for: 100ms}, as: fuzz1}

@@ -16,6 +16,7 @@ vms:
     guest: {writers: [{pages: 256KiB, touch: 500/s}]}
     starts-with-node: true
     stop-action: save
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: web, to: node2}, as: move}
 - {at: 5s, live-migrate: {vm: web, to: node3}, as: onward, outcome: failed}

@@ -17,6 +17,7 @@ vms:
     starts-with-node: true
     disks: [{size: 2MiB, place: array/both, as: vhd}]
   bystander: {node: "node1", memory: 1164KiB, disks: [{size: 1MiB, place: array/both}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: node1, method: quick}, as: out}
 - {at: 2s, power: {machine: node2, do: power-off}, as: fuzz2}

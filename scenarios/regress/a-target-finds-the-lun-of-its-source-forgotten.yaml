@@ -27,6 +27,7 @@ vms:
     guest: {ledgers: [{disk: 2, records: 64, batch: 1, every: 1s}]}
   vm2: {node: a2, memory: 1MiB, stop-action: shut-down}
 seed: 139200
+accept: [added-faults]
 timeline:
 - {at: 8800ms, live-migrate: {vm: vm1, to: a1, storage: a-array/own}, as: story4, outcome: refused}
 - {at: 2s, fault: {machine: a-array, crash: true, for: 9s}, as: fuzz2}

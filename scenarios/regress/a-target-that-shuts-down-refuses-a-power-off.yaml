@@ -26,6 +26,7 @@ vms:
       - {records: 64, batch: 2, every: 1s}
       - {disk: 2, start: 1MiB, records: 64, batch: 1, every: 1s}
     replica: {to: dr, every: 30s, first-copy: done, as: vhdx}
+accept: [added-faults]
 timeline:
 - {at: 2s, resize-disk: {vm: web, disk: 2, size: 2MiB}}
 - {at: 3s, snapshot: web}

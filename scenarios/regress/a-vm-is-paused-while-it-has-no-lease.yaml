@@ -7,6 +7,7 @@ clusters:
   office: {nodes: node*, failover: {reboot-wait: 5s}}
 vms:
   db: {cluster: office, node: node2, memory: 128KiB}
+accept: [added-faults]
 timeline:
 - {at: 3s, shut-down: {machine: node2, for: 70s, vms: wait}}
 - {at: 40s, fault: {machine: node3, freeze: true, for: 10s}, as: fuzz6}

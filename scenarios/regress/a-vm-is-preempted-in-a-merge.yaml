@@ -64,6 +64,7 @@ vms:
       heartbeat-timeout: 5s
       anti-affinity: apart
   bystander: {cluster: "a", memory: 128KiB, disks: [{size: 1MiB, place: a-array/other, as: vhdx}]}
+accept: [added-faults]
 timeline:
 - {at: 4540ms, snapshot: {vm: vm3, memory: true}, as: story5}
 - {at: 5590ms, delete-snapshot: vm3, outcome: any}

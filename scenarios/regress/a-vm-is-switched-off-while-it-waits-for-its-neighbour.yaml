@@ -23,6 +23,7 @@ vms:
     node: "node1"
     memory: 128KiB
     disks: [{size: 2068KiB, bus: scsi, place: array/both, used: 68KiB}]
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: node1, method: quick}, as: out, outcome: failed}
 - {at: 3s, power: {machine: db2, do: power-off}}

@@ -29,6 +29,7 @@ vms:
     memory: 1164KiB
     disks: [{size: 1MiB, place: office/Volume1, used: 68KiB}]
     when-full: pause
+accept: [added-faults]
 timeline:
 - {at: 1s, maintenance: {volume: office/Volume1, for: 1s}, as: fuzz3}
 - {at: 1s, live-migrate: {vm: db, to: node3}, as: fuzz4, outcome: failed}

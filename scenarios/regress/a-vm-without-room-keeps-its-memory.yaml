@@ -86,6 +86,7 @@ thresholds:
   map-extents: 4
   disk-workers: 16
   bitmap-pages: 2
+accept: [added-faults]
 timeline:
 - {at: 4s, shut-down: {machine: office, for: 1s}}
 - {at: 12s, evict: node3}

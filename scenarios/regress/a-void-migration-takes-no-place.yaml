@@ -15,6 +15,7 @@ clusters:
 vms:
   web1..web3: {cluster: office, memory: 1MiB}
 policy: qemu
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: node1, parallel: 1}, as: fuzz3, outcome: failed}
 - {when: fuzz3.end, return: fuzz3, as: fuzz3-undo}

@@ -38,3 +38,4 @@ timeline:
 end: {at: 200s}
 expect:
 - db.io.pauses == 2
+- db.state == paused

@@ -34,6 +34,7 @@ vms:
 seed: 286634
 policy: {redirtied: skip, look-every: 4}
 thresholds: {unflushed-writes: 2, move-copies: 1}
+accept: [added-faults]
 timeline:
 - {at: 2s, move-storage: {vm: db, to: node1/disk1}, outcome: failed}
 - {call: {machine: "node1", name: rt_wait, in: "vms_disk_next", task: "storage"}, nth: 191, fault: {machine: node1, crash: true, for: 1ms}, as: fuzz4}

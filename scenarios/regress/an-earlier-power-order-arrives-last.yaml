@@ -14,6 +14,7 @@ vms:
     node: node2
     memory: 128KiB
     failover: {start-after: db, threshold: 1, retry-after: 3s}
+accept: [added-faults]
 timeline:
 - {at: 5s, power: {machine: web, do: power-off}, as: fuzz4}
 - {when: fuzz4.start, delay: 50ms, power: {machine: web, do: power-on}, as: fuzz4-undo}

@@ -4,6 +4,7 @@ nodes:
   node1: {memory: 64MiB, disks: [{size: 10GiB, model: sas-7200}]}
 vms:
   web1..web2: {node: node1, memory: 256KiB, disks: [{size: 4MiB, as: part}]}
+accept: [added-faults]
 timeline:
 - {at: 2s, export: web1, as: template}
 - {when: template.end, import: {vm: web2, from: template}}

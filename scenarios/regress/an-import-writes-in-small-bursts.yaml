@@ -19,6 +19,7 @@ clusters:
     on-shutdown: fail-over
 vms:
   db: {cluster: office, node: node2, memory: 1MiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, snapshot: db, as: fuzz1}
 - {when: fuzz1.end, snapshot: {vm: db, memory: false}, as: fuzz1-undo}

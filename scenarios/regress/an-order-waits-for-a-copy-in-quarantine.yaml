@@ -12,6 +12,7 @@ clusters:
     volumes: {Volume1: {size: 32MiB, mirror: 2, coordinator: node1}}
 vms:
   db: {cluster: office, node: node2, memory: 128KiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {machine: node2, crash: true, for: 100ms}}
 - {at: 3s, fault: {machine: node2, crash: true, for: 100ms}}

@@ -12,6 +12,7 @@ nodes:
   node1..node4: {memory: 256MiB, nics: [lan, storage]}
 clusters:
   office: {nodes: node*, volumes: {Volume1: {lun: array/vms, size: 512MiB}}}
+accept: [added-faults]
 timeline:
 - {at: 8s, backup: {volume: office/Volume1, rate: 4Mbit/s}}
 - {at: 9s, fault: {machine: node1, failed-allocations: 100%, for: 1s}, as: fuzz1}

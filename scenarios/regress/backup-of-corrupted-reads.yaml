@@ -11,6 +11,7 @@ nodes:
 clusters:
   office: {nodes: node*, volumes: {Volume1: {lun: array/vms, size: 64MiB}}}
 seed: 49077
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {link: array/controller1/lan, corrupt-repaired: 10%, for: 2s}, as: fuzz1}
 - {at: 1s, backup: {volume: office/Volume1, snapshot: software}, as: fuzz4}

@@ -12,6 +12,7 @@ clusters:
 vms:
   db: {cluster: office, node: node1, memory: 128KiB}
   web1..web2: {cluster: office, node: node2..node3, memory: 128KiB}
+accept: [added-faults]
 timeline:
 - {at: 5s, drain: {node: node1}, as: out}
 - {at: 6s, return: out}

@@ -5,6 +5,7 @@ nodes:
   node1..node2: {memory: 128MiB, nics: [lan]}
 vms:
   web: {node: node1, memory: 4MiB, starts-with-node: true}
+accept: [added-faults]
 timeline:
 - {at: 1s, unbind: {link: node1/lan, use: host}, as: fuzz1}
 - {when: fuzz1.end, bind: {link: node1/lan, use: host}, as: fuzz1-undo, outcome: refused}

@@ -11,6 +11,7 @@ clusters:
   office: {nodes: node*, volumes: {Volume1: array/v1, Volume2: array/v2}}
 vms:
   db: {cluster: office, memory: 4MiB, dirty-page-size: 4KiB, qos: 5}
+accept: [added-faults]
 timeline:
 - {at: 18s, live-migrate: {vm: db, to: node2}, outcome: failed}
 - {when: live-migrate1.step == disks, fault: {link: node1/lan/2, loss: 100%, for: 5s}, as: fuzz1}

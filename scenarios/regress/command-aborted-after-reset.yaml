@@ -10,6 +10,7 @@ nodes:
   node1: {memory: 64MiB, nics: [lan]}
 clusters:
   office: {nodes: node*, volumes: {Volume1: {lun: array/vms, size: 64MiB}}}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {link: array/controller1/lan, flap: {down: 4s, up: 1s}, for: 6s}, as: fuzz7}
 - {at: 1s, fault: {link: "*/lan", delay: 1s, direction: to, for: 40s}, as: fuzz9}

@@ -20,6 +20,7 @@ vms:
     disks: [{size: 16MiB, place: office/Volume1, as: vhd}]
     guest: {ledgers: [{records: 64, batch: 1, every: 1s}]}
     replica: {to: branch, every: 30s}
+accept: [added-faults]
 timeline:
 - {at: 40s, live-migrate: {vm: db, to: node2}, as: live}
 - {at: 45s, fault: {link: "node2/*", delay: 500ms, for: 60s}, as: fuzz1}

@@ -11,6 +11,7 @@ nodes:
 clusters:
   office: {nodes: node*, volumes: {Volume1: {lun: array/vms, size: 64MiB}}}
 seed: 49077
+accept: [added-faults]
 timeline:
 - {at: 1s, put-file: {volume: office/Volume1, path: a.iso, size: 1MiB}}
 - {at: 2s, put-file: {volume: office/Volume1, path: new/c.iso, size: 20MiB}}

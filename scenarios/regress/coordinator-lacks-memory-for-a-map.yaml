@@ -14,6 +14,7 @@ vms:
     memory: 1MiB
     disks: [{size: 16MiB, place: office/Volume1}]
     guest: {io: [{size: 64KiB, writes: 50%, rate: 1/s, span: 256KiB, flush-every: 4}]}
+accept: [added-faults]
 timeline:
 - {call: {machine: node1, name: rt_alloc, in: ext4_runs_add, task: volume request}, fault: {machine: node1, call-fails: true, for: 1s}, as: fuzz1}
 end: {at: 10s}

@@ -13,6 +13,7 @@ vms:
     guest:
       writers:
       - {pages: 128KiB, spread: 4MiB, touch: 0/s, phases: [{every: 2s, for: 1s, touch: 500/s}]}
+accept: [added-faults]
 timeline:
 - {at: 2s, live-migrate: {vm: web, to: node2}, as: move, outcome: failed}
 - {when: move.step == resume, fault: {machine: node2, crash: true, for: 6s}, as: fuzz4}

@@ -8,6 +8,7 @@ clients:
   share: {nics: [lan]}
 clusters:
   office: {nodes: node*, witness: share, quorum: static, heartbeat: 500ms}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {link: node5/*, delay: 10s, for: 8s}, as: fuzz1}
 - {at: 18s, fault: {machine: node5, crash: true, for: 1s}, as: fuzz3}

@@ -20,6 +20,7 @@ vms:
       io: [{writes: 50%, rate: 5/s, span: 128KiB, flush-every: 4}]
       ledgers: [{disk: 2, records: 64, batch: 2, every: 500ms}]
 seed: 874913
+accept: [added-faults]
 timeline:
 - {at: 1s, every: 8s, times: 4, live-migrate: {vm: db1, to: node2, over: [lan], storage: local}, outcome: any}
 - {at: 5s, every: 8s, times: 4, live-migrate: {vm: db1, to: node1, over: [lan], storage: local}, outcome: failed}

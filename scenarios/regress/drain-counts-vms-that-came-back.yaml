@@ -20,6 +20,7 @@ clusters:
 vms:
   books: {cluster: shop, memory: 256KiB, disks: [{size: 2MiB, place: array/mine, as: part}]}
   bystander: {cluster: "shop", memory: 128KiB, disks: [{size: 1MiB, place: array/mine}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: hv1, parallel: 1}, as: fuzz1}
 - {when: fuzz1.end, return: fuzz1}

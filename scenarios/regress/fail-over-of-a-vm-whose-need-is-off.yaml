@@ -12,6 +12,7 @@ vms:
     node: node2..node3
     memory: 128KiB
     failover: {start-after: db, anti-affinity: web}
+accept: [added-faults]
 timeline:
 - {at: 1s, power: {machine: db, do: power-off}}
 - {at: 1s, fail-over: {vm: web2, to: node1}, as: fuzz6}

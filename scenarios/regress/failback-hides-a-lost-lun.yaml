@@ -39,6 +39,7 @@ vms:
       - {writes: 70%, rate: 1/s, depth: 4, size: 4KiB, start: 960KiB, span: 240KiB, flush-every: 3}
     cluster: a
     failover: {priority: low, preferred-owners: [a2], failback: 3s}
+accept: [added-faults]
 timeline:
 - {at: 10040ms, drain: {node: a1, method: quick}, as: story4}
 - {at: 18040ms, return: {drain: story4}}

@@ -35,6 +35,7 @@ thresholds:
   step-blocks: 2
   log-message: 256B
   move-rest: 2
+accept: [added-faults]
 timeline:
 - {at: 2s, drain: {node: node1, parallel: 1, over: ["lan"]}, as: out}
 - {at: 4s, return: {drain: out}}

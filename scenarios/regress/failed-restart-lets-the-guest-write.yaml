@@ -18,6 +18,7 @@ vms:
     memory: 128KiB
     starts-with-node: true
     disks: [{size: 2MiB, place: array/one, as: part}]
+accept: [added-faults]
 timeline:
 - {at: 1s, restart: {vm: db}, as: fuzz2, outcome: failed}
 - {call: {machine: "node1", name: rt_vm_memory_reserve, in: "flush_guest", task: "vm-order"}, fault: {machine: node1, call-fails: true, for: 1s}, as: fuzz3}

@@ -22,6 +22,7 @@ vms:
     disks: [{size: 1MiB, place: array/own}]
     guest: {io: [{writes: 80%, rate: 4/s, depth: 4, span: 64KiB}]}
 seed: 134580
+accept: [added-faults]
 timeline:
 - {at: 6s, fault: {machine: array, fail-over: true, for: 1ms}}
 - {at: 9s, fault: {machine: node3, claims: node2, for: 40ms}, as: fuzz3}

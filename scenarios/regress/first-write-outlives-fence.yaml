@@ -19,6 +19,7 @@ vms:
     memory: 1MiB
     disks: [{size: 1MiB, place: array/plain}]
     guest: {io: [{writes: 40%, rate: 25/s, depth: 16, span: 64KiB, flush-every: 4}]}
+accept: [added-faults]
 timeline:
 - {at: 500ms, fault: {machine: array, crash: true, for: 1s}, as: fuzz1}
 - {at: 1s, fault: {machine: node2, freeze: true, for: 10s}, as: fuzz2}

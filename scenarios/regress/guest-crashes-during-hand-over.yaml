@@ -5,6 +5,7 @@ nodes:
   node1..node2: {cpu: intel/broadwell, memory: 256MiB, nics: [lan]}
 vms:
   pc: {node: node1, memory: 2MiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: pc, to: node2}, as: move}
 - {when: move.step == disks, power: {machine: pc, do: crash}, as: fuzz1}

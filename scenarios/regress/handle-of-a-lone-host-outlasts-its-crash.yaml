@@ -11,6 +11,7 @@ nodes:
   node1..node3: {memory: 16MiB, nics: [lan, storage], disks: [1GiB]}
 vms:
   db: {node: node1, memory: 128KiB, disks: [{size: 2MiB, used: 512KiB}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: db, to: node2, storage: filer/vms}, as: first, outcome: failed}
 - {when: first.end, live-migrate: {vm: db, to: node3, storage: filer/vms}, as: second}

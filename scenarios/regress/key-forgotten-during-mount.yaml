@@ -14,6 +14,7 @@ clusters:
   office:
     nodes: node*
     volumes: {Volume1: {lun: array/vms, coordinator: node1, write-through: true}}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {machine: array, crash: true, for: 40ms}, as: fuzz2}
 - {at: 1s, drain: {node: node1}, as: fuzz5}

@@ -10,6 +10,7 @@ vms:
   web1..web2: {cluster: office, node: node1..node2, memory: 256KiB}
   bystander: {cluster: "office", memory: 128KiB}
 thresholds: {batch-transactions: 1}
+accept: [added-faults]
 timeline:
 - {at: 2s, drain: {node: node1, parallel: 1}, as: out}
 - {at: 4s, return: {drain: out}}

@@ -11,6 +11,7 @@ vms:
     memory: 2GiB
     dynamic-memory: {maximum: 8GiB}
     guest: {demand: 5GiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, snapshot: {vm: db, memory: true}, as: fuzz1}
 - {when: fuzz1.end, apply-snapshot: db, as: fuzz1-undo}

@@ -8,6 +8,7 @@ clusters:
 vms:
   web1: {cluster: office, memory: 4MiB}
   bystander: {cluster: "office", memory: 128KiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {machine: node2, crash: true, for: 10s}, as: fuzz4}
 - {at: 8s, fault: {machine: node1, crash: true}, as: fuzz3}

@@ -11,6 +11,7 @@ vms:
   web1..web2: {cluster: office, node: node1..node2, memory: 256KiB}
   test: {cluster: office, node: node2, memory: 1MiB}
 seed: 457833
+accept: [added-faults]
 timeline:
 - {at: 2s, drain: {node: node1, parallel: 1}, as: out}
 - {at: 4s, return: {drain: out}}

@@ -15,6 +15,7 @@ vms:
     memory: 1MiB
     disks: [{size: 2MiB, used: 512KiB}, {size: 2MiB, place: array/shared, as: vhd, bus: scsi}]
     guest: {ledgers: [{disk: 2, records: 64, batch: 2, every: 500ms}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, every: 8s, times: 4, live-migrate: {vm: db1, to: node2, storage: local}, outcome: any}
 - {when: live-migrate1-1.step == resume, delay: 900ms, fault: {between: node2, and: [node1], partition: true, for: 5s}, as: fuzz2}

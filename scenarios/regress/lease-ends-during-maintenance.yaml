@@ -13,6 +13,7 @@ vms:
     memory: 1MiB
     disks: [{size: 8MiB, place: office/Volume1, as: vhd}]
     guest: {io: [{writes: 50%, rate: 2/s, span: 2MiB}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, maintenance: {volume: office/Volume1, for: 40s}, as: fuzz4}
 - {at: 2s, fault: {machine: node1, service-crash: true, for: 1s}, as: fuzz6}

@@ -16,6 +16,7 @@ clusters:
   office: {nodes: node*, witness: none}
 vms:
   db1: {cluster: office, memory: 256KiB, disks: [{size: 1MiB, place: array/plain}]}
+accept: [added-faults]
 timeline:
 - {at: 6s, fault: {machine: array, fail-over: true, for: 1ms}}
 - {at: 1s, fault: {lun: array/plain, lost-replies: 50%, for: 40s}, as: fuzz3}

@@ -6,6 +6,7 @@ nodes:
   node1..node3: {cpu: intel/broadwell, memory: 256MiB, nics: [migration]}
 vms:
   web: {node: node1, memory: 1MiB}
+accept: [added-faults]
 timeline:
 - {at: 5s, live-migrate: {vm: web, to: node3}, as: onward, outcome: failed}
 - {when: onward.step == disks, delay: 1200us, fault: {machine: node3, crash: true, for: 300ms}, as: fuzz1}

@@ -17,6 +17,7 @@ vms:
     memory: 256KiB
     disks: [{size: 4MiB, place: office/Volume1}]
     guest: {io: [{writes: 60%, rate: 8/s, depth: 4, order: zipf, flush-every: 4}]}
+accept: [added-faults]
 timeline:
 - {at: 3s, every: 5s, times: 6, snapshot: db, as: hourly}
 - {at: 33s, delete-snapshot: db, outcome: failed}

@@ -13,6 +13,7 @@ vms:
     starts-with-node: true
     disks: [{size: 2MiB, place: filer/vms}]
     guest: {ledgers: [{every: 1s, records: 64}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, quick-migrate: {vm: db, to: node2}, as: first}
 - {when: first.end, live-migrate: {vm: db, to: node3}, as: second, outcome: failed}

@@ -13,6 +13,7 @@ clusters:
   office: {nodes: node*, heartbeat: {interval: 250ms, threshold: 3}, networks: {spare: none}}
 vms:
   web1..web2: {cluster: office, node: node1..node2, memory: 256MiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: web1, to: node3}, outcome: any}
 - {at: 1s, live-migrate: {vm: web2, to: node3}, outcome: any}

@@ -21,6 +21,7 @@ vms:
     - {size: 2068KiB, bus: scsi, place: office/Volume1, as: vhd}
     guest:
       io: [{disk: 2, start: 2028KiB, size: 12KiB, align: 4KiB, writes: 70%, rate: 1/s, burst: 4}]
+accept: [added-faults]
 timeline:
 - {at: 5s, replace-disk: node1/disk1, as: fuzz3}
 - {at: 5s, shut-down: {machine: node2, vms: migrate}, as: fuzz6}

@@ -30,6 +30,7 @@ vms:
     disks:
     - {size: 2068KiB, bus: scsi, place: office/fibre, used: 1028KiB, class: compressible, as: vhd}
   db3: {cluster: office, memory: 1164KiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, put-file: {volume: office/fibre, path: tmp/fuzz1.iso, size: 4KiB}, as: fuzz1}
 - {when: fuzz1.end, delay: 300ms, delete-file: {volume: office/fibre, path: tmp/fuzz1.iso}, as: fuzz1-undo}

@@ -27,6 +27,7 @@ thresholds:
   replica-buffer: 16KiB
   replica-request: 32KiB
   recovery-point: 40s
+accept: [added-faults]
 timeline:
   - {at: 9.9s, live-migrate: {vm: web3, to: node3, time-limit: 1s}, as: fuzz1, outcome: refused}
   - {at: 11834ms, move-vm: web2, as: fuzz2}

@@ -52,6 +52,7 @@ thresholds:
   replica-buffer: 16KiB
   replica-request: 64KiB
   recovery-point: 10s
+accept: [added-faults]
 timeline:
 - {at: 8s, backup: {volume: office/Volume1, rate: 16Mbit/s}}
 - {call: {machine: "node4", name: rt_disk_submit, in: "submit", task: "pool session", object: "write"}, nth: 77, fault: {machine: node4, call-fails: true, for: 12s}, as: fuzz1}

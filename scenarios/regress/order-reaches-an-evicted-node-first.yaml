@@ -5,6 +5,7 @@ nodes:
   node1..node2: {memory: 16MiB, nics: [lan]}
 clusters:
   office: {nodes: node*}
+accept: [added-faults]
 timeline:
 - {at: 80s, drain: {node: node1, storage: local}, as: fuzz2, outcome: failed}
 - {when: fuzz2.end, return: fuzz2, as: fuzz2-undo}

@@ -5,6 +5,7 @@ nodes:
   node1..node2: {memory: 32MiB, nics: [lan]}
 clusters:
   office: {nodes: node*, quorum: dynamic, without-quorum: turn-off}
+accept: [added-faults]
 timeline:
 - {at: 5s, fault: {machine: node*, crash: true, for: 5s}}
 - {at: 6s, prevent-quorum: node1}

@@ -9,6 +9,7 @@ clusters:
 vms:
   dc1: {cluster: office, memory: 2GiB, nics: [lan]}
   web1..web2: {cluster: office, memory: 2GiB}
+accept: [added-faults]
 timeline:
 - {at: 30s, fault: {machine: node*, crash: true, for: 1min}}
 - {at: 100s, fault: {machine: node2, freeze: true, for: 10s}, as: fuzz4}

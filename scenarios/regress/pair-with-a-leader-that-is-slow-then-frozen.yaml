@@ -21,6 +21,7 @@ clusters:
     quorum: dynamic-nodes
 vms:
   vm1: {node: a4, memory: 128KiB, cluster: a}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {link: "a1/*", delay: 500ms, for: 1s}, as: fuzz3}
 - {at: 2.3s, fault: {machine: a1, freeze: true, for: 1s}, as: fuzz4}

@@ -36,6 +36,7 @@ vms:
     disks: [{size: 2MiB, as: part, bus: scsi, place: a/One}]
     backup-service: false
     cluster: a
+accept: [added-faults]
 timeline:
 - {at: 10s, fault: {machine: a-array, crash: true, for: 10s}, as: fuzz2}
 end: {at: 50s}

@@ -32,6 +32,7 @@ vms:
       ledgers: [{records: 64, batch: 2, every: 1s}, {disk: 2, records: 64, batch: 1, every: 1s}]
       io: [{writes: 60%, rate: 2/s, start: 1MiB, span: 32KiB}]
     replica: {to: dr, every: 30s, first-copy: done, resync: {from: 0s, for: 24h}}
+accept: [added-faults]
 timeline:
 - {at: 2500ms, snapshot: vm}
 - {at: 6s, shut-down: {machine: c, for: 1s}}

@@ -12,6 +12,7 @@ vms:
     starts-with-node: true
     disks: [{size: 1MiB, as: part}]
     replica: {to: branch, every: 30s, points: 2, as: part}
+accept: [added-faults]
 timeline:
 - {at: 32s, power: {machine: db, do: power-off}}
 - {at: 1s, fault: {machine: db, freeze: true, for: 40s}, as: fuzz7}

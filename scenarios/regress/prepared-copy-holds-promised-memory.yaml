@@ -18,6 +18,7 @@ vms:
     state-file: always
   bystander: {cluster: "office", memory: 128KiB}
 policy: qemu
+accept: [added-faults]
 timeline:
 - {at: 1s, power: {machine: test2, do: power-off}, as: fuzz1}
 - {when: fuzz1.start, delay: 50ms, power: {machine: test2, do: power-on}, as: fuzz1-undo}

@@ -25,6 +25,7 @@ vms:
     backup-service: false
     online-resize: scsi
     disks: [{size: 1MiB, place: c/One, as: vhdx, bus: scsi}]
+accept: [added-faults]
 timeline:
 - {at: 11s, move-storage: {vm: vm, to: array/open}}
 - {at: 20100ms, shut-down: {machine: n2, for: 3s, vms: save}, outcome: any}

@@ -9,6 +9,7 @@ clusters:
   office: {nodes: node*, quorum: dynamic, heartbeat: {threshold: 3}, version: 2022, isolation: 5s}
 vms:
   web1..web2: {cluster: office, node: node1..node2, memory: 256KiB}
+accept: [added-faults]
 timeline:
 - {at: 2s, drain: {node: node1, parallel: 1}, as: out}
 - {at: 4s, return: {drain: out}}

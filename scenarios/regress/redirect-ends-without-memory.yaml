@@ -11,6 +11,7 @@ nodes:
   node1..node3: {memory: 256MiB, nics: [lan, storage]}
 clusters:
   office: {nodes: node*, volumes: {Volume1: {lun: array/vms, size: 512MiB}}}
+accept: [added-faults]
 timeline:
 - {at: 2900ms, fault: {machine: node*, failed-allocations: 100%, for: 500ms}, as: fuzz12}
 - {at: 1s, redirect: {volume: office/Volume1, for: 2s}, as: fuzz8}

@@ -11,6 +11,7 @@ clusters:
     nodes: node*
     pool: {disks: node*/disk*, slab: 1MiB, region: 64KiB, repair-rate: 200kB/s}
     volumes: {Volume1: {size: 96MiB, mirror: 2, blank: false}}
+accept: [added-faults]
 timeline:
 - {at: 1s, evict: node1, as: fuzz3}
 - {when: fuzz3.end, join: node1, as: fuzz3-undo}

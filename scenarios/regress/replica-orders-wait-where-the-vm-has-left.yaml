@@ -12,6 +12,7 @@ vms:
     starts-with-node: true
     disks: [{size: 1MiB, as: vhdx, bus: scsi}]
     replica: {to: dr, every: 30s, points: 1, as: vhdx}
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: db, to: hv2, storage: local}}
 - {at: 7s, fail-over: {vm: db, how: planned}, outcome: refused}

@@ -33,6 +33,7 @@ vms:
     memory: 256KiB
     disks: [{size: 2068KiB, bus: scsi, place: east/Data}]
     replica: {to: west, every: 30s, points: 1, as: vhd, compress: false}
+accept: [added-faults]
 timeline:
 - {at: 14s, drain: {node: e1}, as: patch}
 - {at: 1s, fail-over: {vm: orders, how: planned}, as: fuzz3}

@@ -18,6 +18,7 @@ vms:
     memory: 1MiB
     disks: [{size: 8MiB, place: filer/smb, as: vhd}]
     guest: {ledgers: [{every: 1s, records: 64}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {link: node1/storage, down: true, for: 5min}, as: fuzz2}
 - {call: {machine: node1, name: rt_wait, in: share_send, task: storage, after: share.vm-paused}, fault: {disk: filer/disk1, read-errors: 100%, write-errors: 100%, flush-errors: 100%, for: 500ms}, as: fuzz3}

@@ -16,6 +16,7 @@ vms:
   db1: {cluster: office, memory: 1MiB, stop-action: save, backup-service: false}
 policy: {limit-per-gib: 30s}
 thresholds: {log-entries: 2}
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: node1, time-limit: 1s}, as: fuzz1}
 - {when: fuzz1.end, return: {drain: fuzz1, time-limit: 5ms}, as: fuzz1-undo, outcome: failed}

@@ -14,6 +14,7 @@ clusters:
 vms:
   db2: {cluster: office, memory: 1MiB}
   db3: {cluster: office, memory: 1MiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {link: node1/*, delay: 500ms, for: 7s}, as: fuzz1}
 - {at: 2s, fault: {link: node1/cluster, down: true, for: 5s}, as: fuzz2}

@@ -18,6 +18,7 @@ vms:
     disks: [{size: 8MiB, place: array/own, as: vhd}, {size: 4MiB, place: array/own}]
     guest: {ledgers: [{disk: 2, batch: 2, every: 1s, records: 64}]}
 seed: 174846
+accept: [added-faults]
 timeline:
 - {at: 3s, every: 5s, times: 6, snapshot: db, as: hourly}
 - {at: 33s, delete-snapshot: db}

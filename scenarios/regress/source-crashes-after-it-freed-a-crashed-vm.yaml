@@ -9,6 +9,7 @@ nodes:
 vms:
   web: {node: node1, memory: 4MiB, starts-with-node: true}
 policy: {threshold: 0s, rounds: 2, when-not-converging: abort}
+accept: [added-faults]
 timeline:
 - {at: 11s, live-migrate: {vm: web, to: node2}}
 - {at: 22s, live-migrate: {vm: web, to: node1}}

@@ -14,6 +14,7 @@ vms:
       ledgers: [{records: 64, batch: 1, every: 1s}]
       io: [{writes: 100%, rate: 1/s, start: 1MiB}]
     replica: {to: branch, every: 30s, points: 2, as: part}
+accept: [added-faults]
 timeline:
 - {at: 35s, fault: {machine: office, crash: true, for: 10s}}
 - {at: 36s, every: 20s, times: 2, fail-over: {vm: db, how: unplanned}}

@@ -17,6 +17,7 @@ vms:
     node: node1..node2
     memory: 1MiB
     disks: [{size: 2MiB, place: array/shared, as: vhd, bus: scsi}]
+accept: [added-faults]
 timeline:
 - {at: 2s, every: 8s, times: 4, move-storage: {vm: db2, to: array/owned, rate: 4Mbit/s}, outcome: any}
 - {at: 6s, every: 8s, times: 4, move-storage: {vm: db2, to: array/shared, rate: 4Mbit/s}, outcome: any}

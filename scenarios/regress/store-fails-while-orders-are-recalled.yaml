@@ -21,6 +21,7 @@ vms:
       - {writes: 80%, rate: 1/s, depth: 4, span: 1MiB, flush-every: 3, phases: [{at: 1s, for: 2s, rate: 80/s}]}
       ledgers: [{start: 1MiB, records: 64, batch: 2, every: 700ms}]
 seed: 201325
+accept: [added-faults]
 timeline:
   - {at: 2s, move-storage: {vm: db, to: node1/disk1}}
   - {call: {machine: "node1", name: rt_disk_submit, in: "run_on_disk", task: "storage", object: "read"}, nth: 1, delay: 100us, fault: {machine: node1, crash: true, for: 1s}, as: fuzz1}

@@ -18,6 +18,7 @@ vms:
     memory: 256KiB
     failover: {anti-affinity: web}
   test: {cluster: office, node: node2, memory: 1MiB, failover: {priority: low}}
+accept: [added-faults]
 timeline:
   - {at: 2s, drain: {node: node1, parallel: 1}, as: out}
   - {at: 4s, return: {drain: out}}

@@ -18,6 +18,7 @@ vms:
     memory: 128KiB
     starts-with-node: true
     disks: [{size: 2068KiB, bus: scsi, place: array/one, used: 68KiB, as: vhd}]
+accept: [added-faults]
 timeline:
 - {at: 1s, snapshot: {vm: db, memory: true}, as: fuzz2, outcome: any}
 - {when: fuzz2.end, delete-snapshot: db, as: fuzz2-undo, outcome: any}

@@ -9,6 +9,7 @@ vms:
     disks: [{size: 4MiB, as: vhd}]
     guest: {ledgers: [{batch: 2, every: 1s, records: 64}]}
 seed: 201330
+accept: [added-faults]
 timeline:
   - {at: 1s, every: 3s, times: 3, snapshot: db, as: hourly, outcome: any}
   - {at: 6s, apply-snapshot: db, outcome: failed}

@@ -16,6 +16,7 @@ vms:
     memory: 128KiB
     starts-with-node: true
     disks: [{size: 2MiB, place: filer/vms}]
+accept: [added-faults]
 timeline:
 - {at: 1s, quick-migrate: {vm: db, to: node2}, as: first}
 - {when: first.end, live-migrate: {vm: db, to: node3}, as: second}

@@ -11,6 +11,7 @@ clusters:
 vms:
   bystander: {cluster: "office", memory: 1164KiB}
 policy: {threshold: 0s, rounds: 2, when-not-converging: abort}
+accept: [added-faults]
 timeline:
 - {at: 80s, every: 10s, times: 2, patch: {cluster: office, reboot: 1s, rejoin: 20s, wait: 10s}}
 - {call: {machine: "node1", name: rt_wait, in: "db_commit", task: "order", after: "order.ends"}, fault: {machine: node1, crash: true, for: 1s}, as: fuzz1}

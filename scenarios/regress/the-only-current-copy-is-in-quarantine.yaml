@@ -37,6 +37,7 @@ vms:
     guest:
       io: [{writes: 50%, rate: 1/s, flush-every: 4, size: 28KiB, burst: 4, fua: 50%, depth: 4}]
 seed: 58519
+accept: [added-faults]
 timeline:
 - {at: 1500ms, fault: {machine: node2, crash: true, for: 1s}}
 - {call: {machine: "node1", name: rt_wait, in: "link_await", task: "volume request"}, nth: 15, fault: {machine: node1, crash: true, for: 100ms}, as: fuzz1}

@@ -16,6 +16,7 @@ clusters:
 vms:
   db: {cluster: office, memory: 1MiB}
   mail: {cluster: office, memory: 1MiB, disks: [{size: 16MiB, place: array/own}]}
+accept: [added-faults]
 timeline:
 - {at: 4ms, fault: {link: node1/lan, down: true, for: 6s}, as: fuzz1}
 - {at: 4ms, fault: {link: node1/line, down: true, for: 6s}, as: fuzz2}

@@ -4,6 +4,7 @@ nodes:
   node1: {memory: 16MiB, disks: [{size: 2GiB, model: flash, lazy-cache: true}]}
 vms:
   db: {node: node1, memory: 128KiB, starts-with-node: true, disks: [{size: 4MiB, as: vhd}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, snapshot: db, as: root}
 - {at: 2s, snapshot: db, as: left}

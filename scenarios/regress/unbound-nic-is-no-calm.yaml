@@ -8,6 +8,7 @@ clients:
   share: {nics: [lan]}
 clusters:
   office: {nodes: node*, witness: share, quorum: static, heartbeat: 1s}
+accept: [added-faults]
 timeline:
 - {at: 1s, unbind: {link: node2/lan, use: host}, as: fuzz3}
 - {when: fuzz3.end, delay: 20s, bind: {link: node2/lan, use: host}, as: fuzz3-undo, outcome: any}

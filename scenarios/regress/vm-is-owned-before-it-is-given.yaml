@@ -15,6 +15,7 @@ nodes:
 vms:
   db: {node: node1, memory: 1MiB, disks: [{size: 16MiB, place: array/own}]}
   bystander: {node: "node1", memory: 128KiB, disks: [{size: 1MiB, place: array/own}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, drain: {node: node1, method: quick}, as: fuzz1}
 - {when: fuzz1.end, return: fuzz1, as: fuzz1-undo, outcome: failed}

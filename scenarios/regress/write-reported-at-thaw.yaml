@@ -16,6 +16,7 @@ clusters:
 vms:
   db: {cluster: office, memory: 1MiB}
   mail: {cluster: office, memory: 1MiB, disks: [{size: 16MiB, place: array/own}]}
+accept: [added-faults]
 timeline:
 - {at: 20s, quick-migrate: {vm: mail, to: node1}, as: quick}
 - {when: quick.step == save, delay: 1ms, fault: {machine: array/controller1, freeze: true, for: 10s}, as: fuzz2}

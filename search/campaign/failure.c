@@ -106,6 +106,11 @@ bool failure_has_same_symptom(const char *a, const char *b)
     return strcmp(failure_split(a).symptom, failure_split(b).symptom) == 0;
 }
 
+bool failure_counts(const struct failure *failure, bool follows_new)
+{
+    return !failure->is_sequel || (!follows_new && !failure->repeats_crash);
+}
+
 bool failure_matches(const struct failure *failure, const char *signature)
 {
     return signature[0] != '\0' && (strcmp(failure->signature, signature) == 0 ||
@@ -186,7 +191,8 @@ static void quote_claim(const struct scenario *scenario, const char *claim, stru
 static void add_violation(struct failures *list, const struct run_result *result,
                           enum oracle oracle, const struct oracle_violation *violation)
 {
-    struct failure failure = {.at = violation->at, .status = COMMAND_ORACLE};
+    struct failure failure = {
+        .at = violation->at, .status = COMMAND_ORACLE, .is_sequel = violation->is_sequel};
     const char *output = result->scenario->has_servers
                              ? campaign_plug()->template_failure(result->judge, violation->what)
                              : NULL;
@@ -196,7 +202,7 @@ static void add_violation(struct failures *list, const struct run_result *result
     set_message(&failure, &text);
     snprintf(failure.signature, sizeof failure.signature, "%s", oracle_name(oracle));
     failure_generalize(result->scenario, violation->what, failure.signature);
-    if (oracle != ORACLE_SERVICES) { /* Its claims only keep the sites of crashes apart. */
+    if (oracle != ORACLE_SERVICES) { /* Its claims only keep its violations apart. */
         quote_claim(result->scenario, violation->claim, &failure);
     }
     attribute(result, VERDICT_ORACLE, oracle_name(oracle), oracle, &failure);

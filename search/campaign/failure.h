@@ -11,7 +11,9 @@
  *  F3. The oracles come first, the earliest first, and then the expectations as they are written.
  *      A failure is therefore more likely to be a consequence of one before it than its cause.
  *  F4. A failure *repeats* an earlier crash in its run if its cause is that of the crash, or the error
- *      before the crash. The crash's account tells of it, and a search makes no finding of it. */
+ *      before the crash. The crash's account tells of it, and a search makes no finding of it.
+ *  F5. A *sequel* is a violation that may follow from earlier ones of its oracle. It counts only if a
+ *      baseline has all earlier failures, and never if it repeats a crash. */
 #ifndef ORRERY_SEARCH_FAILURE_H
 #define ORRERY_SEARCH_FAILURE_H
 
@@ -58,6 +60,7 @@ struct failure {
     bool is_own_effect; /* See checks/cause/own_effect.h. */
     bool is_crash;      /* A service has died of a signal, and no lost file is the cause. */
     bool repeats_crash; /* F4 */
+    bool is_sequel;     /* F5 */
 };
 
 struct failures {
@@ -69,6 +72,9 @@ struct failures {
 struct failures failures_of(const struct run_result *result);
 /* Returns the first of them. Its signature is empty if there is none. */
 struct failure failure_of(const struct run_result *result);
+/* Returns whether a failure counts (F5). `follows_new` says that the baseline lacks an earlier
+ * failure of the run. */
+bool failure_counts(const struct failure *failure, bool follows_new);
 /* Returns whether the failure has this signature, or has it as its general one. */
 bool failure_matches(const struct failure *failure, const char *signature);
 /* Appends the words of `text` to `out`, each after a space, as far as they fit. It leaves out the

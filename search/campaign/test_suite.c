@@ -408,6 +408,10 @@ static void take_obstacles(struct test_suite *suite, struct test_run *run,
     }
     for (uint32_t i = 0; i < summary->failure_count; i++) {
         const struct failure failure = run_summary_failure(summary, i);
+        if (!failure_counts(&failure, first_new != SIM_NONE)) {
+            continue;
+        }
+
         enum verdict_state state = VERDICT_KNOWN;
         if (!test_baseline_knows(suite->options.baseline, suite->items[run->item].name, &failure)) {
             const struct report_text own = doubt_of(suite, run, &failure);

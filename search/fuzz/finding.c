@@ -443,8 +443,9 @@ struct finding_news finding_record(struct fuzz *fuzz, struct fuzz_subject *subje
 {
     struct finding_news news = {0};
     struct trial_verdict verdict;
+    bool has_new = false;
     for (uint32_t cursor = 0; trial_next_failure(trial, &cursor, &verdict);) {
-        if (verdict.failure.repeats_crash) {
+        if (verdict.failure.repeats_crash || !failure_counts(&verdict.failure, has_new)) {
             continue;
         }
         if (!subject->rules.only_pauses) {
@@ -468,6 +469,7 @@ struct finding_news finding_record(struct fuzz *fuzz, struct fuzz_subject *subje
         if (!is_counted) {
             add_precursors(fuzz, subject, finding, trial, cursor);
         }
+        has_new |= !finding->known;
         news.has_unknown |= !finding->known && !always_fails(subject, finding);
     }
     return news;
@@ -561,7 +563,7 @@ static void take_minimal(struct fuzz *fuzz, const struct fuzz_subject *subject,
         notes = arena_print(&sketch->arena, "%s# In the nearest plan that passes, %s.\n", notes,
                             result->difference);
         conclusion->passing =
-            arena_print(&fuzz->arena, "# This passes. It is minimal.yaml, except that %s.\n%s",
+            arena_print(&fuzz->arena, FINDING_PASSING_LEAD ", except that %s.\n%s",
                         result->difference, result->passing);
         write_scenario(fuzz, conclusion, "passing.yaml",
                        statement_saved_text(&fuzz->arena, conclusion->passing, &subject->origin,

@@ -1,8 +1,8 @@
 #include "servers/plans/server_disks.h"
 
+#include "language/timeline/added_items.h"
 #include "language/yaml/yaml_flow.h"
 
-#include <fnmatch.h>
 #include <string.h>
 
 #define LINUX_COMMIT_INTERVAL "5s"
@@ -60,13 +60,7 @@ static void set_commit_interval(struct sketch *sketch, const struct yaml_node *v
 /* Returns whether an earlier search has written the scenario, whose settings are then final. */
 static bool is_written_plan(const struct sketch *sketch)
 {
-    for (const struct yaml_node *item = first_of(sketch->root, "timeline"); item != NULL;
-         item = item->next) {
-        if (has(item, "as") && fnmatch("fuzz[-0-9]*", yaml_tree_get(item, "as")->text, 0) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return added_items_make_plan_tree(sketch->root);
 }
 
 void server_disks_prepare(struct sketch *sketch)

@@ -11,6 +11,7 @@
 #include "servers/workloads/judge_workloads.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 /* The state of one guest. Sets of services have a bit for each. */
 struct guest {
@@ -22,6 +23,8 @@ struct guest {
     uint32_t
         is_corrupt; /* The services that have reported corrupt memory since their last start. */
     uint32_t started_hindered; /* The services for which is_hindered held at their last start. */
+    /* The services that have broken the oracle, and whose `ready` has not succeeded since. */
+    uint32_t is_broken;
     /* When each service last reported a SIGSEGV that it had caught, or 0. */
     sim_time segfault_at[AGENT_SERVICES_MAX];
 };
@@ -219,15 +222,38 @@ static void take_crash_site(void *context, const struct record *record)
              record->text);
 }
 
-/* Checks something other than a crash. Such a violation is kept only if it is the run's first, because
- * it may well follow from an earlier one. */
+/* Returns the services of a guest that a violation names. */
+static uint32_t services_named(const struct scenario_vm *vm, const char *what)
+{
+    uint32_t named = 0;
+    for (uint32_t i = 0; i < vm->guest.program_count; i++) {
+        struct report_text words = {0};
+        report_add(&words, "the service %s of %s ", vm->guest.programs[i].name, vm->name);
+        named |= strstr(what, words.bytes) != NULL ? 1U << i : 0;
+    }
+    return named;
+}
+
+/* Returns whether a violation plainly follows from an earlier one, because it names a broken service. */
+static bool names_broken_service(const struct oracle_run *oracle, const char *what)
+{
+    for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {
+        if ((services_named(&oracle->scenario->vms[vm], what) & guest_of(oracle, vm)->is_broken) !=
+            0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Checks something other than a crash. After an earlier violation, it keeps a sequel at most. */
 static void check(struct oracle_run *oracle, const struct record *record, bool holds,
                   const char *what)
 {
-    if (holds || oracle->verdict.held == TRUTH_FALSE) {
+    if (holds || names_broken_service(oracle, what)) {
         oracle_check(oracle, record->time, holds, "%s", what);
     } else {
-        oracle_violate(oracle, record->time, "", what);
+        oracle_violate_as_sequel(oracle, record->time, what);
     }
 }
 
@@ -253,6 +279,7 @@ static void judge_end(struct oracle_run *oracle, const struct record *record, ui
     if (signal != NULL && !oracle->scenario->vms[vm].guest.programs[service].may_crash &&
         !is_signal_explained(guest_of(oracle, vm), 1U << service, signal)) {
         report_crash(oracle, record, vm, "service", signal);
+        guest_of(oracle, vm)->is_broken |= 1U << service;
     } else if (guest_signal_name(fields->status) == NULL && fields->status != 0 &&
                !may_fail(oracle, vm, service)) {
         struct report_text what = {0};
@@ -261,6 +288,7 @@ static void judge_end(struct oracle_run *oracle, const struct record *record, ui
                    ", which its `may-fail` does not allow",
                    record->text, oracle_vm_name(oracle, vm), fields->status);
         check(oracle, record, false, what.bytes);
+        guest_of(oracle, vm)->is_broken |= 1U << service;
     }
 }
 
@@ -287,6 +315,9 @@ static void take_service(void *context, const struct record *record)
     const bool is_ready = fields->state == AGENT_READY || fields->state == AGENT_DONE;
     guest->is_ready = (guest->is_ready & ~bit) | (is_ready ? bit : 0);
     guest->was_ready |= guest->is_ready;
+    if (is_ready && oracle->scenario->vms[vm].guest.programs[fields->service].ready != NULL) {
+        guest->is_broken &= ~bit;
+    }
 }
 
 static void take_checkup(void *context, const struct record *record)
@@ -300,7 +331,13 @@ static void take_checkup(void *context, const struct record *record)
 static void take_health(void *context, const struct record *record)
 {
     const struct guest_health_fields *fields = record_fields(record);
-    if (fields->event == GUEST_HEALTH_HELD || fields->event == GUEST_HEALTH_FAILED) {
+    const struct guest *guest =
+        guest_of(context, oracle_index(context, record->origin, SCENARIO_VM));
+    /* A guest cannot be healthy while a broken service is down, and that is reported already. */
+    const bool is_explained = guest != NULL && (guest->is_broken & ~guest->is_ready) != 0;
+    if (fields->event == GUEST_HEALTH_FAILED && is_explained) {
+        oracle_check(context, record->time, false, "%s", record->text);
+    } else if (fields->event == GUEST_HEALTH_HELD || fields->event == GUEST_HEALTH_FAILED) {
         check(context, record, fields->event == GUEST_HEALTH_HELD, record->text);
     }
 }

@@ -138,7 +138,19 @@ expect_exit 4 "${fuzz[@]}" gap.yaml
 expect_said 'move.outcome == refused'
 expect_exit 0 "${fuzz[@]}" harm.yaml --oracles-only
 expect_exit 0 "${fuzz[@]}" world.yaml "${pinned[@]}"
-expect_exit 0 "$orrery" run harm.yaml --set timeline.0.as=fuzz1
+
+# A name excuses no harm, not even in a search. A plan, and a finding of any release, says what it is.
+sed 's/timeline: \[{/&as: fuzz1, /' harm.yaml >named.yaml
+expect_exit 1 "$orrery" run named.yaml
+expect_exit 1 "${fuzz[@]}" named.yaml
+expect_exit 0 "$orrery" run named.yaml --set 'accept=[added-faults]'
+expect_exit 1 "$orrery" run harm.yaml --set 'accept=[added-faults]'
+{ echo '# Failure: expected db.away < 1s, but it was 2 s.' && cat named.yaml; } >stored.yaml
+expect_exit 0 "$orrery" run stored.yaml --record stored.orr
+expect_exit 0 "$orrery" run stored.orr
+"$orrery" fuzz harm.yaml --set 'accept=[outage]' --faults clock --plan 1 >plan.yaml
+expect_exit 0 "$orrery" run plan.yaml
+expect_exit 1 "$orrery" run plan.yaml --set 'accept=[outage]'
 
 # A baseline that lists the harm of one VM hides that of no other.
 expect_exit 0 "$orrery" test harm.yaml --baseline known.json

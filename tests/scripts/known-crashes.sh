@@ -54,6 +54,29 @@ expect_exit 5 "$orrery" merge found.json --baseline any-cause.json
 world static 12 store
 check 5 known.json
 
+# It hides no other kind of violation either, but that counts only once the crash is known.
+later() { # COMMAND-OF-STORE FURTHER-KEYS-OF-THE-GUEST
+    world static 1
+    printf '%s\n' "        store: {run: '$1', ready: test -e /run/up}" "$2" >>store.yaml
+}
+once='[ -e /run/crashed ] || { touch /run/crashed; exec /static store 1; }'
+for other in "        other: {run: 'sleep 1; exit 3', may-fail: never}" '      healthy: {run: "false", timeout: 2s}'; do
+    later "$once; touch /run/up; exec sleep 999" "$other"
+    rm -f later.json
+    search 5 --write-baseline later.json
+    expect_json later.json '.findings | length' 1
+    check 5 later.json
+    expect_said 'the finding failed: oracle services'
+    search 5 --baseline later.json --write-baseline later.json
+    check 0 later.json
+done
+
+# What follows plainly from the known crash is no new failure: the service stays down, and fails its guest's check.
+later '[ -e /run/crashed ] && exit 3; touch /run/up /run/crashed; sleep 0.5; rm /run/up; exec /static store 1' \
+    '      healthy: {run: "false", timeout: 2s}'
+check 4 known.json
+expect_said 'was not ready at the end'
+
 # ---- without symbols ----
 
 world stripped 1 "${hows[@]}"

@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "checks/oracles/oracles.h"
 #include "language/load/scenario_diff.h"
+#include "language/timeline/added_items.h"
 #include "records/guest_records.h"
 #include "records/run_records.h"
 #include "testbed/run/rerun.h"
@@ -341,12 +342,20 @@ struct inputs {
     bool skips_timeline;
 };
 
+/* Returns whether a value of one scenario has the mark of a plan. The value may be NULL. */
+static bool has_mark_of_plan(const char *value)
+{
+    return value != NULL && strstr(value, ADDED_ITEMS_MARK) != NULL;
+}
+
 /* Counts one difference between the scenarios, and describes it if it is among the first
- * INPUTS_SHOWN. Ignores the name, `finding` and, with `skips_timeline`, the timeline. */
+ * INPUTS_SHOWN. Ignores the name, `finding`, the mark of a plan and, with `skips_timeline`, the
+ * timeline. */
 static void add_input(void *context, const char *path, const char *a, const char *b)
 {
     struct inputs *inputs = context;
     if (strcmp(path, "name") == 0 || strncmp(path, "finding", strlen("finding")) == 0 ||
+        has_mark_of_plan(a) != has_mark_of_plan(b) ||
         (inputs->skips_timeline && strncmp(path, "timeline", 8) == 0)) {
         return;
     }

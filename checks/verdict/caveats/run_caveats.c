@@ -343,16 +343,6 @@ static void add_caveats_of_pass(struct verdict_list *list, const struct run_evid
 
 /* ---- the classes ---- */
 
-bool run_caveats_is_plan(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        if (item_name_is_added(scenario->timeline[i].given)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns whether the gap only says that something had not happened yet when the run ended. */
 static bool is_about_end(enum caveat_kind kind)
 {
@@ -413,7 +403,7 @@ static bool is_excused(const struct run_evidence *run, const struct verdict_resu
 
 void run_caveats_weigh(struct verdict_list *list, const struct run_evidence *run)
 {
-    const bool is_plan = run_caveats_is_plan(run->scenario);
+    const bool is_plan = added_items_make_plan(run->scenario);
     caveats_weigh(list, run->scenario, false);
     for (uint32_t i = 0; i < list->count; i++) {
         struct verdict_result *each = &list->items[i];
@@ -437,7 +427,7 @@ void run_caveats_add(struct verdict_list *list, const struct run_evidence *run, 
     add_overfills(list, run);
     if (passes) {
         add_caveats_of_pass(list, run, run_hash);
-    } else if (is_whole && !run_caveats_is_plan(run->scenario)) {
+    } else if (is_whole && !added_items_make_plan(run->scenario)) {
         struct uncovered uncovered = uncovered_open(run);
         lack_caveats_add_harms(list, &uncovered);
         uncovered_close(&uncovered);

@@ -11,7 +11,7 @@
  * A harm or a gap decides the verdict (caveat.h, C4), except where it counts as a remark:
  *
  *  G1. In a plan of a search, only `wrong-answers` decides, because an added fault may rightly keep a VM
- *      down or break an order. A saved finding with added items is a plan too.
+ *      down or break an order. language/timeline/added_items.h says what a plan is.
  *  G2. The fault of a sweep may keep other items from happening. The run without it shows that they do.
  *  G3. With --until, the user has asked about an instant at which not all has happened yet.
  *  G4. An item with `outcome: any` may fail or miss its call, and an expected failure may be timed. */
@@ -25,7 +25,5 @@
 void run_caveats_add(struct verdict_list *list, const struct run_evidence *run, uint64_t run_hash);
 /* Applies `accept`, `strict` and the classes to the caveats of a run. It may be called again. */
 void run_caveats_weigh(struct verdict_list *list, const struct run_evidence *run);
-/* Returns whether a search has added items to the scenario (G1). */
-bool run_caveats_is_plan(const struct scenario *scenario);
 
 #endif

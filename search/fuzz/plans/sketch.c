@@ -7,6 +7,7 @@
 #include "language/load/scenario_tree.h"
 #include "language/scenario_load.h"
 #include "language/time_of_day.h"
+#include "language/timeline/added_items.h"
 #include "language/yaml/yaml_flow.h"
 #include "language/yaml/yaml_print.h"
 #include "sim/assert.h"
@@ -104,6 +105,7 @@ struct yaml_node *sketch_inject(struct sketch *sketch, const char *yaml)
             sketch->injected++;
         }
     }
+    added_items_mark(&sketch->arena, sketch->root);
     return first;
 }
 
@@ -191,6 +193,7 @@ void sketch_remove(struct sketch *sketch, const struct yaml_node *node)
         }
     }
     remove_below(sketch->root, node);
+    added_items_unmark(sketch->root);
 }
 
 void sketch_remove_last(struct sketch *sketch, uint32_t count)
@@ -244,12 +247,13 @@ void sketch_set_schedule(struct sketch *sketch, const char *yaml)
         timeline->last_child = item;
     }
     timeline->child_count++;
+    added_items_mark(&sketch->arena, sketch->root);
 }
 
 const char *sketch_text(struct sketch *sketch)
 {
     /* These keys are printed last and in this order, whenever they were added. */
-    static const char *const last_keys[] = {"timeline", "end", "expect"};
+    static const char *const last_keys[] = {"accept", "timeline", "end", "expect"};
     for (size_t i = 0; i < ARRAY_LENGTH(last_keys); i++) {
         struct yaml_node *node = yaml_tree_remove(sketch->root, last_keys[i]);
         if (node != NULL) {

@@ -1,7 +1,7 @@
 /* search/fuzz/regression/plan_items.h - finds in a saved finding the timeline items that the search has
  * added, and the keys that say when each starts.
  *
- * Only its name tells such an item from the user's own (language/timeline/added_items.h). */
+ * In a finding, its name tells such an item from the user's own (language/timeline/added_items.h). */
 #ifndef ORRERY_SEARCH_PLAN_ITEMS_H
 #define ORRERY_SEARCH_PLAN_ITEMS_H
 

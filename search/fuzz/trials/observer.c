@@ -322,8 +322,8 @@ static void add_remark(struct observer *observer, const char *text)
     set_name(count_feature(observer, FEATURE_REMARK, recorder_name_hash(text), SIM_NONE), text);
 }
 
-/* Adds remarks for a workload's anomalies that no expectation covers, and for an incomplete
- * checkup. */
+/* Adds remarks for a workload's anomalies that neither fail the plan nor are expected, and for an
+ * incomplete checkup. */
 static void add_workload_remarks(struct observer *observer, const struct run_result *result,
                                  uint32_t item)
 {
@@ -334,13 +334,10 @@ static void add_workload_remarks(struct observer *observer, const struct run_res
                                set->vanished.count};
     const char *name = result->scenario->timeline[item].name;
     for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
-        const char *metric = arena_print(&observer->arena, "%s.%s", name, metrics[i]);
         const bool is_covered = any_expectation_reads(
             result->scenario, (struct scenario_part){SCENARIO_ACTION, item}, metrics[i]);
-        if (counts[i] > 0 && !is_covered) {
-            add_remark(observer, arena_print(&observer->arena,
-                                             "%s: values %s; expect `%s == 0` to get a finding",
-                                             name, metrics[i], metric));
+        if (counts[i] > 0 && !is_covered && result->verdict != RUN_FAIL) {
+            add_remark(observer, arena_print(&observer->arena, "%s: values %s", name, metrics[i]));
         }
     }
     if (workload->checkup.outcome == GUEST_CHECKUP_PARTIAL) {

@@ -9,10 +9,10 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/service/run_service.h"
 #include "checks/verdict/caveats/outlook.h"
-#include "checks/verdict/caveats/run_caveats.h"
 #include "checks/verdict/caveats/uncovered.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expected_harm.h"
+#include "language/timeline/added_items.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_end.h"
 #include "language/timeline/scenario_timeline.h"
@@ -312,7 +312,7 @@ static bool has_pc(const struct scenario *scenario)
 /* Returns whether the copies look for harm, besides judging the expectations (D8). */
 static bool looks_for_harm(const struct scenario *scenario)
 {
-    return !has_pc(scenario) && !run_caveats_is_plan(scenario);
+    return !has_pc(scenario) && !added_items_make_plan(scenario);
 }
 
 static bool may_change_later(struct run *run)

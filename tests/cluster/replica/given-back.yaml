@@ -59,6 +59,7 @@ thresholds:
   log-message: 512B
   move-rest: 2
   bitmap-pages: 2
+accept: [added-faults]
 timeline:
 - {at: 5s, live-migrate: {vm: db, to: pve3, over: ["lan"]}, outcome: any}
 - {call: {machine: "pve2", name: rt_vm_disks_acquire, in: "migration_target_take_disks", task: "migration-visitor", after: "replica.step take over"}, nth: 1, fault: {machine: pve2, call-fails: true, for: 12s}, as: fuzz1}

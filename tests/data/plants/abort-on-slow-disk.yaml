@@ -21,6 +21,7 @@ vms:
     memory: 1MiB
     disks: [{size: 1MiB, place: office/Volume1}]
     guest: {io: [{writes: 40%, rate: 25/s, depth: 16, span: 64KiB, flush-every: 4}]}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {disk: array/disk1, stuck: true, for: 50s}, as: fuzz7}
 end: {at: 80s}

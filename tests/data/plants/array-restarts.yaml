@@ -14,6 +14,7 @@ clusters:
   office:
     nodes: node*
     volumes: {Volume1: {lun: array/vms, coordinator: node1, write-through: true}}
+accept: [added-faults]
 timeline:
 - {at: 1s, fault: {machine: array, crash: true, for: 300ms}, as: fuzz3}
 end: {at: 20s}

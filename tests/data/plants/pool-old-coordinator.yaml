@@ -14,6 +14,7 @@ vms:
     disks: [{size: 8MiB, place: office/Volume1, as: vhd}]
     guest: {ledgers: [{every: 1s, records: 64}]}
   db2: {cluster: office, memory: 1MiB}
+accept: [added-faults]
 timeline:
 - {at: 1s, live-migrate: {vm: db1, to: node2}, as: fuzz7}
 - {at: 1160ms, drain: {node: node2}, as: fuzz4}

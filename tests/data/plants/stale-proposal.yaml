@@ -8,6 +8,7 @@ clusters:
   office: {nodes: node*}
 vms:
   web: {cluster: office, memory: 64KiB}
+accept: [added-faults]
 timeline:
 - {at: 3s, every: 3s, times: 4, live-migrate: {vm: web, to: node3}}
 - {at: 2s, fault: {link: node1/lan, delay: 10s, for: 1s}, as: fuzz1}
