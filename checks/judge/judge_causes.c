@@ -5,6 +5,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_private.h"
 #include "cluster/migration/migration_records.h"
+#include "cluster/pool/pool_records.h"
 #include "cluster/replica/replica_records.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/action.h"
@@ -207,6 +208,17 @@ static void add_certain(struct state *state, enum strike_kind kind, struct scena
     add(state, kind, part, (struct strike){.at = record->time, .item = state->certain_root});
 }
 
+/* Notes that the last strike of a part is over, if it still lasted. */
+static void end_last(struct state *state, enum strike_kind kind, struct scenario_part part,
+                     sim_time now)
+{
+    const struct strike_list *list = *place_of(state, kind, part);
+    struct strike *last = list != NULL ? &list->items[list->count - 1] : NULL;
+    if (last != NULL && last->held_ns == SIM_NEVER) {
+        last->held_ns = now - last->from;
+    }
+}
+
 static void take_stop(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -238,18 +250,25 @@ static void take_machine(void *context, const struct record *record)
     struct state *state = context;
     const struct scenario_part part = judge_part_of(state->judge, record->origin);
     const enum power_state power = power_state_of(record);
+    end_last(state, STRIKE_POWER, part, record->time);
     if (!power_state_runs(power)) {
         add(state, part.kind == SCENARIO_VM ? STRIKE_STOPS : STRIKE_POWER, part,
             (struct strike){.at = record->time,
                             .item = state->certain_root,
-                            .is_freeze = power == POWER_STATE_FROZEN});
+                            .is_freeze = power == POWER_STATE_FROZEN,
+                            .from = record->time,
+                            .held_ns = SIM_NEVER});
     }
 }
 
 static void take_mirror(void *context, const struct record *record)
 {
     struct state *state = context;
-    add_certain(state, STRIKE_AILS, judge_part_of(state->judge, record->origin), record);
+    const struct mirror_state_fields *said = record_fields(record);
+    add(state, STRIKE_AILS, judge_part_of(state->judge, record->origin),
+        (struct strike){.at = record->time,
+                        .item = state->certain_root,
+                        .lacks_monitors = said->health == POOL_NO_MONITORS});
 }
 
 static void take_replica(void *context, const struct record *record)
@@ -364,11 +383,7 @@ static void take_quiescing(void *context, const struct record *record)
     const struct io_quiesced_fields *said = record_fields(record);
     const struct scenario_part vm = judge_part_of(state->judge, record->origin);
     if (said->held == 0) {
-        const struct strike_list *list = *place_of(state, STRIKE_QUIESCES, vm);
-        struct strike *last = list != NULL ? &list->items[list->count - 1] : NULL;
-        if (last != NULL && last->held_ns == SIM_NEVER) {
-            last->held_ns = record->time - last->from;
-        }
+        end_last(state, STRIKE_QUIESCES, vm, record->time);
         return;
     }
 

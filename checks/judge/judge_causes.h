@@ -29,11 +29,13 @@ enum strike_kind {
 
 /* What a fault or an order has done to a part. */
 struct strike {
-    sim_time at;            /* The time of the record. */
-    uint32_t item;          /* Only for STRIKE_POWER, it may be SIM_NONE. */
-    uint32_t network;       /* Only for STRIKE_CUTS. */
-    bool is_freeze;         /* Only for STRIKE_POWER. */
-    sim_time from, held_ns; /* Only for STRIKE_HOLDS and STRIKE_QUIESCES. */
+    sim_time at;         /* The time of the record. */
+    uint32_t item;       /* Only for STRIKE_POWER, it may be SIM_NONE. */
+    uint32_t network;    /* Only for STRIKE_CUTS. */
+    bool is_freeze;      /* Only for STRIKE_POWER. */
+    bool lacks_monitors; /* Only for STRIKE_AILS: the monitors of Ceph have no quorum. */
+    /* Only for STRIKE_HOLDS, STRIKE_QUIESCES and STRIKE_POWER. `held_ns` is SIM_NEVER while it lasts. */
+    sim_time from, held_ns;
 };
 
 struct strikes {

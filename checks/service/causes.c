@@ -9,7 +9,9 @@
  *  C3. The second cause of an outage is the fault that stopped the host of a VM which was cut off, paused
  *      or frozen, that took the storage of a VM which was to start, or that held its migration.
  *  C4. A gap that begins with an outage has the cause of that outage, and the cut as its second cause.
- *  C5. A total has the cause of the interval that it stems from. */
+ *  C5. A total has the cause of the interval that it stems from.
+ *  C6. If one node or drive takes a mirror offline, the second cause is what had taken another copy, or
+ *      another monitor of Ceph. */
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_item.h"
@@ -22,6 +24,7 @@
 #include "language/rules/fault_rules.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
+#include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "rt/reason.h"
@@ -58,6 +61,85 @@ static uint32_t node_at(const struct judge *judge, const struct lack_record *own
         }
     }
     return judge_vm(judge, own->items[0].subject.index)->node;
+}
+
+/* ---- mirrors that lack a majority (C6) ---- */
+
+/* Returns whether an item can have taken more than one node from a mirror. */
+static bool strikes_many(const struct scenario_item *item)
+{
+    if (item->kind != SCENARIO_FAULT) {
+        return false;
+    }
+    const struct scenario_fault *fault = &item->action.fault;
+    const struct scenario_parts targets = fault_targets(fault);
+    return targets.count != 1 || targets.items[0].kind == SCENARIO_NETWORK ||
+           fault->written == SCENARIO_FAULT_SWITCH || fault->target == SCENARIO_FAULT_PAIR;
+}
+
+/* Returns the other item that kept the node of a monitor stopped as the loss began, or SIM_NONE. */
+static uint32_t stopper_of_monitor(const struct judge *judge, uint32_t volume,
+                                   const struct lack_interval *loss)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct scenario_cluster *cluster =
+        &scenario->clusters[scenario->volumes[volume]->cluster];
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        if (!member_set_has(cluster->pool.ceph.monitor_set, i)) {
+            continue;
+        }
+        const struct strikes stops =
+            judge_strikes(judge, STRIKE_POWER, cluster->nodes.items[i], 0, loss->from);
+        const struct strike *last = stops.count > 0 ? &stops.items[stops.count - 1] : NULL;
+        if (last != NULL && last->item != loss->cause.item &&
+            last->held_ns > loss->from - last->from) {
+            return last->item;
+        }
+    }
+    return SIM_NONE;
+}
+
+/* Returns the other item that had last taken a copy which the mirror still lacked, or SIM_NONE. */
+static uint32_t taker_of_other_copy(const struct judge *judge, struct scenario_part volume,
+                                    const struct lack_interval *loss)
+{
+    const struct judge_ailment *ailment = judge_mirror(judge, volume.index)->last_ailment;
+    while (ailment != NULL && ailment->from > loss->from) {
+        ailment = ailment->earlier;
+    }
+    if (ailment == NULL) {
+        return SIM_NONE;
+    }
+
+    const struct strikes ails =
+        judge_strikes(judge, STRIKE_AILS, volume, ailment->from, loss->from);
+    for (uint32_t i = ails.count; i-- > 0;) {
+        if (ails.items[i].item != loss->cause.item) {
+            return ails.items[i].item;
+        }
+    }
+    return SIM_NONE;
+}
+
+static void find_other_loss(const struct judge *judge, struct lack_interval *loss)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct scenario_part volume = loss->subject.kind == SUBJECT_VOLUME
+                                            ? run_service_part(loss->subject)
+                                            : scenario_find(scenario, loss->part);
+    const struct strikes onset = judge_strikes(judge, STRIKE_AILS, volume, loss->from, loss->from);
+    if (onset.count == 0 || loss->cause.item == SIM_NONE ||
+        strikes_many(&scenario->timeline[loss->cause.item])) {
+        return;
+    }
+
+    const uint32_t item = onset.items[onset.count - 1].lacks_monitors
+                              ? stopper_of_monitor(judge, volume.index, loss)
+                              : taker_of_other_copy(judge, volume, loss);
+    if (item != SIM_NONE &&
+        (loss->prolonged.reason == BY_NOTHING || loss->prolonged.item == item)) {
+        loss->prolonged = second_cause(BY_MISSING_COPY, item);
+    }
 }
 
 /* ---- stalls (C2) ---- */
@@ -150,7 +232,10 @@ static void meet_lost_storage(const struct lack_record *own, struct lack_interva
             continue;
         }
         if (loss->from >= stall->from + LACK_NOTABLE_NS) {
-            stall->prolonged = second_cause(loss->cause.reason, loss->cause.item);
+            const bool needs_other =
+                loss->cause.item == stall->cause.item && loss->prolonged.reason == BY_MISSING_COPY;
+            stall->prolonged =
+                needs_other ? loss->prolonged : second_cause(loss->cause.reason, loss->cause.item);
             return;
         }
         stall->part = loss->part;
@@ -540,6 +625,9 @@ void causes_find(struct lack_record *record, const struct judge *judge,
         for (struct lack_interval *each = own.items; each < end; each++) {
             if (each->subject.kind == SUBJECT_VM && each->node == SIM_NONE) {
                 each->node = node_at(judge, &own, each->from);
+            }
+            if (each->cause.reason == BY_OFFLINE_VOLUME) {
+                find_other_loss(judge, each);
             }
             if (each->outage != NULL) {
                 find_causes_of_outage(judge, &own, idle_losses, each);

@@ -288,6 +288,24 @@ static void add_item_of_stall(struct report_text *text, const struct run_result 
     }
 }
 
+/* Appends what had taken another copy or monitor, without which the volume would have stayed online. */
+static void add_other_loss(struct report_text *text, const struct run_result *result,
+                           const struct lack_interval *lack)
+{
+    const struct scenario_item *item = &result->scenario->timeline[lack->prolonged.item];
+    if (item_acts_as_fault(item)) {
+        const bool is_earlier = judge_action_start(result->judge, lack->prolonged.item) <
+                                judge_action_start(result->judge, lack->cause.item);
+        report_add(text, is_earlier ? ", and earlier " : ", and ");
+        add_fault(text, result, lack->prolonged.item);
+    } else if (action_of(item)->subject != NULL) {
+        report_add(text, ", after ");
+        action_of(item)->subject(text, result->scenario, item);
+    } else {
+        report_add(text, ", during the %s", scenario_action_word(item->kind));
+    }
+}
+
 static struct harm_cause cause_of_stall(const struct run_result *result,
                                         const struct lack_interval *stall)
 {
@@ -298,8 +316,10 @@ static struct harm_cause cause_of_stall(const struct run_result *result,
     }
 
     const bool went_offline = stall->prolonged.reason == BY_OFFLINE_VOLUME;
-    if (cause.lead.length > 0 && !went_offline && stall->prolonged.item != SIM_NONE &&
-        item_role_of(&scenario->timeline[stall->prolonged.item]) == ITEM_BREAKS) {
+    if (cause.lead.length > 0 && stall->prolonged.reason == BY_MISSING_COPY) {
+        add_other_loss(&cause.lead, result, stall);
+    } else if (cause.lead.length > 0 && !went_offline && stall->prolonged.item != SIM_NONE &&
+               item_role_of(&scenario->timeline[stall->prolonged.item]) == ITEM_BREAKS) {
         report_add(&cause.lead, ", and then ");
         add_fault(&cause.lead, result, stall->prolonged.item);
     }

@@ -300,12 +300,15 @@ static void tell_failure(const struct teller *teller, uint32_t item)
     bool arrived = next_migration(teller, item) == NULL && next_own_move(teller, item) == NULL &&
                    !found_no_vm(teller, item) && vm->state == JUDGE_VM_RUNNING &&
                    vm->node == m->to_node;
-    const bool had_post_copy = judge_postcopy(teller->judge, item) != NULL;
-    add_way(teller, item,
-            had_post_copy ? "did not survive its move"
-            : arrived     ? "was not handed over"
-                          : "did not move",
-            &text);
+    const struct judge_postcopy *postcopy = judge_postcopy(teller->judge, item);
+    const bool had_post_copy = postcopy != NULL;
+    const char *words = arrived ? "was not handed over" : "did not move";
+    if (had_post_copy) {
+        /* Without a `recovery-limit`, the target waits for the missing pages for ever. */
+        const bool is_stuck = arrived && !postcopy->is_lost && postcopy->missing_pages > 0;
+        words = is_stuck ? "is stuck in its move" : "did not survive its move";
+    }
+    add_way(teller, item, words, &text);
     report_end_gist(&text);
     report_add(&text, ": ");
     add_failure(teller, item, &text);

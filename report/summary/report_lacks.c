@@ -46,7 +46,10 @@ static const struct report_field lack_fields[] = {
     {"node", FIELD_TEXT_OR_NULL, .meaning = "Where a VM ran when the lack began."},
     {"part", FIELD_TEXT_OR_NULL, .meaning = "The place, client, node or service concerned."},
     {"cause", FIELD_OBJECT, "What made it begin.", cause_fields, false},
-    {"prolonged_by", FIELD_OBJECT, "What came later, and kept it from ending.", cause_fields, true},
+    {"prolonged_by", FIELD_OBJECT,
+     "What came later, and kept it from ending. With the reason `a missing copy`, it is what had "
+     "already taken another copy or monitor of the volume.",
+     cause_fields, true},
     {0},
 };
 

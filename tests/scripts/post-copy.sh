@@ -35,6 +35,8 @@ for host in source target; do
     expect_words 0 "the $host lost power (in post-copy" "$data/lost.yaml" --cell fault=$host \
         --set policy.recovery-limit=0s --set end.at=6min --set 'expect=[move.outcome == failed]' --set 'accept=[still-down/web]'
 done
+# The target that has lost its source waits for ever, so the VM still exists.
+expect_words 1 'web is stuck in its move' "$data/lost.yaml" --cell fault=source --set policy.recovery-limit=0s --set end.at=6min
 
 # A round that ends before any bandwidth is known predicts no downtime.
 expect_exit 0 "$orrery" run "$scratch/move.yaml" --set policy.like=qemu --set 'expect=[move.outcome == succeeded]'

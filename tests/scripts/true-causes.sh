@@ -9,8 +9,9 @@ count=9
 is_full_size && count=1000
 "$PYTHON" -B tests/lib/tools/true_causes.py "$orrery" "$scratch" "${FIRST:-1}" "${RUNS:-$count}" >"$scratch/out" ||
     fail "a cause is wrong or missing: $(cat "$scratch/out")"
-# These seeds have shown faults: a lost SMB handle, a new epoch of Ceph, and a cause that ends before a watchdog fires.
-for seed in 32 35 49; do
+# These seeds have shown faults: a lost SMB handle, a new epoch of Ceph, a cause that ends before a watchdog fires, and twice a
+# fault that ends before the other one of its instant pauses a VM.
+for seed in 32 35 49 93 99; do
     "$PYTHON" -B tests/lib/tools/true_causes.py "$orrery" "$scratch" "$seed" 1 >"$scratch/out" ||
         fail "a cause is wrong or missing: $(cat "$scratch/out")"
 done
@@ -96,3 +97,14 @@ end: {at: 8min}
 END
 ask night.yaml '{at: 30s, fault: {machine: pve1, crash: true, for: 2min}}, {at: 60s, patch: {cluster: lab, reboot: 20s}}'
 says 'waited [^;]* for pve1[^;]*(down|absent|away)'
+
+# ---- a volume that goes offline only by two losses tells both, and one that has passed takes no blame ----
+second='{at: 40s, fault: {machine: pve3, crash: true, for: 30s}}'
+pool=(--set end.at=80s --set vms.db.node=pve4)
+ask night.yaml "{at: 10s, fault: {disk: pve2/disk1, dead: true}}, $second" "${pool[@]}"
+says 'db had no disk for [^;]* because pve3 lost power, and earlier pve2/disk1 was dead'
+ask night.yaml "{at: 10s, shut-down: {machine: pve2}}, $second" "${pool[@]}"
+says 'db had no disk for [^;]* because pve3 lost power, after the shutdown of pve2'
+ask night.yaml '{at: 10s, fault: {disk: pve4/disk1, dead: true}}, {at: 40s, fault: {link: pve2/ceph, down: true}},
+    {at: 50s, fault: {machine: [pve1, pve3], crash: true}}' "${pool[@]}" --set 'clusters.lab.volumes.rbd.min-size=1'
+denies 'and earlier pve4/disk1'

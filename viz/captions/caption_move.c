@@ -193,8 +193,11 @@ void caption_add_outcome(struct report_text *text, const struct history *history
     bool away = move->paused != SIM_NEVER && move->resumed <= at;
     const char *vm = caption_vm(history, move->vm),
                *source = caption_machine(history, move->source);
-    if (move_missing_at(move, at).pages > 0) {
-        report_add_way(text, vm, "did not survive its move", source, caption_target(history, move));
+    const struct history_missing missing = move_missing_at(move, at);
+    if (missing.pages > 0) {
+        report_add_way(text, vm,
+                       missing.is_lost ? "did not survive its move" : "is stuck in its move",
+                       source, caption_target(history, move));
         add_reason(text, move);
         return;
     }
