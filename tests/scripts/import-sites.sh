@@ -32,7 +32,7 @@ import north.json south.json west.json vault.json
 expect_said 'with 7 hosts and 10 VMs'
 expect_said 'the export does not ask for'
 lacks out 'old export'
-has firm-imported.yaml 'SOUTH-site: [SOUTH-HV1, SOUTH-HV2, array-2]' 'nics: [WEST-vSwitch, WEST-iscsi-a, WEST-iscsi-b]' \
+has firm-imported.yaml "label: \"SOUTH's array\"" 'SOUTH-site: [SOUTH-HV1, SOUTH-HV2, array-2]' 'nics: [WEST-vSwitch, WEST-iscsi-a, WEST-iscsi-b]' \
     'wan-NORTH-SOUTH: {between: [vSwitch, SOUTH-vSwitch]' 'wan-WEST-VAULT:' "label: 'erp (SOUTH)'" \
     'to: SOUTH, every: 30s, points: 0, place: SOUTH/Volume2' 'to: NORTH,' 'to: VAULT,' 'resync: {from: 79200s, for: 28800s}' \
     'resync: manual' 'replicate: false' 'start-after: [dc]' 'cds: [SOUTH/Volume1]' 'live-from: medium' 'offline-action: shut-down' \

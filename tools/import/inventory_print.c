@@ -297,6 +297,9 @@ static void print_array(FILE *out, const struct inventory *inventory,
 {
     const struct inventory_list volumes = volumes_on_luns(cluster);
     fprintf(out, "  %s:\n", cluster->array_key);
+    if (inventory->parts[INVENTORY_CLUSTERS].count > 1) {
+        fprintf(out, "    label: \"%s's array\"\n", cluster->part.key);
+    }
     print_networks_with(out, inventory, "    portals", cluster->part.site, cluster, false);
     print_hardware(out, volumes);
     fputs("    luns:\n", out);
