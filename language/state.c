@@ -718,6 +718,7 @@ static void find_space(struct survey *s, uint32_t index)
     found.part = part;
     const int64_t daily_bytes = daily_growth(scenario, part);
     if (daily_bytes > 0) {
+        found.days_left = (keys.free.bytes / daily_bytes) + 1;
         found.sentence = WORDS(
             "%s. Old checkpoints on it grow by %s a day, so it is full in %lld days",
             found.sentence, size_words(s, daily_bytes), (long long)(keys.free.bytes / daily_bytes));

@@ -40,6 +40,8 @@ struct blemish {
     struct scenario_part part;
     const char *part_name, *key;
     int64_t figure;
+    int64_t
+        days_left; /* Until it stops VMs by itself, counting today; 0 if that is not foreseen. */
     /* Whoever writes a scenario by hand may mean this, as with a disk that is not replicated. */
     bool is_setting;
     const char *override; /* What `--set` takes, such as "nodes.hv4.state=up". */

@@ -226,6 +226,9 @@ static void print_plan(const struct assessment *a, const struct assess_event *ev
         report_table_print(out, table);
         report_table_free(table);
     }
+    if (summary_plan_gaps(a, event) != NULL) {
+        print_item(out, "  but", 16, summary_plan_gaps(a, event));
+    }
     if (left.count > 0 && is_verbose) {
         print_item(out, "These stay down:", 2, all_names(a, left));
     }

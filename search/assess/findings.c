@@ -176,6 +176,9 @@ void findings_describe(struct assessment *a, struct assess_finding *finding)
         qsort(groups.items, groups.count, sizeof *groups.items, by_gravity);
         take_groups(a, finding, groups.items, groups.count);
     }
+    if (finding->is_due) {
+        finding->rank_class = (LEVEL_DOWN * SCOPES) + SCOPE_ROUTINE;
+    }
     const char *subject = finding->brief != NULL ? finding->brief : finding->statement;
     finding->title = subject != NULL ? subject : finding->before;
     finding->why =

@@ -144,6 +144,9 @@ const char *results_of_plan(const struct assessment *a, const struct assess_even
     const char *staying = left.count == 0 ? ""
                                           : SAY(a, "; %s %s down", words_vms(a, left),
                                                 left.count == 1 ? "stays" : "stay");
+    if (summary_plan_gaps(a, event) != NULL) {
+        returning = SAY(a, "%s, but %s", returning, summary_plan_gaps(a, event));
+    }
     return SAY(a, "If %s, %s%s.%s", event->title, returning, staying,
                trials_doubt(a, event) != NULL ? " That is not fully known." : "");
 }

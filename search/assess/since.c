@@ -59,16 +59,22 @@ static int effect_of(const json_t *measure)
     return -1;
 }
 
+static bool has_vm(const json_t *measure, const json_t *name)
+{
+    const json_t *vms = json_object_get(measure, "vms");
+    for (size_t i = 0; i < json_array_size(vms); i++) {
+        if (json_equal(json_array_get(vms, i), name) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_other_vm(const json_t *measure, const json_t *than)
 {
     const json_t *vms = json_object_get(measure, "vms");
-    const json_t *others = json_object_get(than, "vms");
     for (size_t i = 0; i < json_array_size(vms); i++) {
-        bool is_known = false;
-        for (size_t k = 0; k < json_array_size(others) && !is_known; k++) {
-            is_known = json_equal(json_array_get(vms, i), json_array_get(others, k)) != 0;
-        }
-        if (!is_known) {
+        if (!has_vm(than, json_array_get(vms, i))) {
             return true;
         }
     }
@@ -103,12 +109,50 @@ static const json_t *earlier_finding(const json_t *findings, const char *key)
     return NULL;
 }
 
+/* Returns whether the VM had a lasting harm in an earlier finding, and has left that finding. */
+static bool is_relieved(const struct assessment *a, const json_t *findings, const json_t *name,
+                        uint32_t vm)
+{
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        const json_t *each = json_array_get(findings, i);
+        const json_t *measure = json_object_get(each, "measure");
+        if (effect_of(measure) >= FIRST_LASTING_EFFECT && has_vm(measure, name)) {
+            const struct assess_finding *now = findings_find(a, text_of(each, "key"));
+            if (now == NULL || !index_list_has(now->vms, vm)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Returns a new copy of an earlier measure, without the differences that S2 does not count. */
+static json_t *comparable(const struct assessment *a, const struct assess_finding *finding,
+                          const json_t *findings, const json_t *before)
+{
+    json_t *vms = json_array();
+    for (uint32_t vm = 0; vm < a->base->scenario->vm_count; vm++) {
+        const struct scenario_vm *own = &a->base->scenario->vms[vm];
+        const bool is_listed = index_list_has(finding->vms, vm);
+        json_t *name = json_string(own->name);
+        if (has_vm(before, name)
+                ? is_listed || own->running || !finding->has_harm
+                : is_listed && !finding->needs_person && is_relieved(a, findings, name, vm)) {
+            json_array_append(vms, name);
+        }
+        json_decref(name);
+    }
+    json_t *copy = json_deep_copy(before);
+    json_object_set_new(copy, "vms", vms);
+    return copy;
+}
+
 static void compare_finding(struct assessment *a, struct assess_finding *finding,
                             const json_t *findings)
 {
     json_t *measure = since_measure(a, finding);
     const json_t *earlier = earlier_finding(findings, finding->key);
-    const json_t *before = json_object_get(earlier, "measure");
+    json_t *before = comparable(a, finding, findings, json_object_get(earlier, "measure"));
     if (earlier == NULL) {
         finding->change = CHANGE_NEW;
     } else if (is_worse(measure, before) || is_worse(before, measure)) {
@@ -123,6 +167,7 @@ static void compare_finding(struct assessment *a, struct assess_finding *finding
         finding->is_accepted = true;
         finding->accepted_as = accepted_as;
     }
+    json_decref(before);
     json_decref(measure);
 }
 

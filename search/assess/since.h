@@ -2,7 +2,9 @@
  *
  *  S1. Findings match by their keys. One is worse if it has a graver effect, a VM that it did not
  *      have, or a figure that is a tenth larger, and better in the opposite cases.
- *  S2. An accepted finding stays accepted until it gets worse than it was when it was accepted. */
+ *  S2. A VM that was removed or switched off mends nothing. One that had a lasting harm, and now
+ *      returns by itself, makes nothing worse.
+ *  S3. An accepted finding stays accepted until it gets worse than it was when it was accepted. */
 #ifndef ORRERY_SEARCH_ASSESS_SINCE_H
 #define ORRERY_SEARCH_ASSESS_SINCE_H
 

@@ -251,6 +251,15 @@ struct rescue_step *summary_steps(const struct assessment *a, const struct asses
     return steps;
 }
 
+const char *summary_plan_gaps(const struct assessment *a, const struct assess_event *event)
+{
+    family_list families = {};
+    LIST_ADD(a->arena, families, event->family);
+    const struct tally tally = tally_of(a, a->base, (struct harm_filter){.families = &families});
+    const struct effect_tally *lame = &tally.of[EFFECT_LOSES_DISK];
+    return lame->events > 0 ? words_clause(a, EFFECT_LOSES_DISK, lame) : NULL;
+}
+
 index_list summary_left_down(const struct assessment *a, const struct assess_event *event)
 {
     index_list vms = {};

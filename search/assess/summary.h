@@ -29,5 +29,7 @@ const char *summary_guesses(const struct assessment *a, text_list letters);
 struct rescue_step *summary_steps(const struct assessment *a, const struct assess_event *event);
 /* Returns the VMs that do not work at the end of an event. */
 index_list summary_left_down(const struct assessment *a, const struct assess_event *event);
+/* Returns a clause about the VMs that the plan starts without a disk, or NULL. */
+const char *summary_plan_gaps(const struct assessment *a, const struct assess_event *event);
 
 #endif

@@ -1,6 +1,7 @@
 #include "search/assess/weak_points.h"
 
 #include "base/calendar.h"
+#include "base/report_text.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/part_labels.h"
@@ -21,6 +22,8 @@
 #define DAY_MINUTES (24 * 60)
 /* A night that a backup prolongs by less is no finding. */
 #define NOTABLE_DELAY_NS (60 * SIM_S)
+/* With monthly assessments, this leaves at least a month to act. */
+#define DUE_DAYS_MAX 62
 
 void weak_points_ask(struct assessment *a)
 {
@@ -240,6 +243,12 @@ static void add_blemish(struct assessment *a, const struct blemish *blemish)
         findings_add(a, (struct blame){WHY_STATE, blemish->part}, blemish->key);
     finding->statement = with_capital(a, blemish->sentence);
     finding->brief = with_capital(a, blemish->brief);
+    finding->is_due = blemish->days_left > 0 && blemish->days_left <= DUE_DAYS_MAX;
+    if (finding->is_due) {
+        char days[REPORT_FIGURE_BYTES];
+        finding->brief = SAY(a, "%s, and may stop its VMs within %s", finding->brief,
+                             report_plural((uint64_t)blemish->days_left, "day", "days", days));
+    }
     finding->shown_by = shown_by[blemish->kind];
     finding->size = blemish->kind == BLEMISH_SPACE ? -blemish->figure : blemish->figure;
     finding->needs_person = !blemish->is_setting || state_is_imported(a->base->scenario);

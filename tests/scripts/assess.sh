@@ -92,6 +92,30 @@ for earlier in old.json "$data/format-1.json" other-release.json; do
 done
 expect_json new.json 'any("assessed again, because Orrery 0.0.1" in each for each in r["limits"])'
 
+# A VM that is gone or off has mended nothing.
+lone_hosts same:a grows:b shrinks:d goes:e >fewer.yaml
+for change in fewer.yaml 'old.yaml --set vms.c.running=false'; do
+    # shellcheck disable=SC2086 # It has several words.
+    "$orrery" assess $change --since old.json --json fewer.json >out 2>&1
+    expect_json fewer.json 'all(each["change"] is None for each in f.values())'
+done
+
+# A VM that stayed down and now restarts does not make the wait for a restart worse.
+pair=(--quick --set 'vms.web={cluster: lab, node: pve1, memory: 64MiB}')
+expect_exit 1 "$orrery" assess lab.yaml "${pair[@]}" "${outside[@]}" --json down.json
+expect_exit 0 "$orrery" assess lab.yaml "${pair[@]}" --since down.json --json up.json
+expect_json up.json 'f["failover-wait/lab"]["change"] != "worse" and len(f["failover-wait/lab"]["vms"]) == 2'
+
+# A volume ranks before the loss of the array only if it is soon full.
+for row in 240h:2 9600h:1; do
+    expect_exit 1 "$orrery" assess "$data/hyper-v.yaml" --quick --set clusters.prod.volumes.vms.free=1GiB \
+        --set "vms.db.snapshots.existing=[{size: 512MiB, age: ${row%:*}}]" --json full.json
+    expect_json full.json "f['one-part/array']['number'] == ${row#*:}"
+done
+
+expect_exit 1 "$orrery" assess "$data/sites.yaml" --quick --set 'vms.db.disks=[1GiB, {size: 1GiB, replicate: false}]' --json lame.json
+expect_json lame.json '"but db starts without one of its disks" in r["plans"][0]["headline"]'
+
 expect_exit 0 "$orrery" assess lab.yaml --quick --set clusters.lab.reboot=null --answer A=10min
 expect_said '3 of 3 hosts are patched in 30 min'
 

@@ -197,15 +197,15 @@ function linesBetween(drawing) {
 }
 
 /**
- * Returns where a finding is pinned: on its part, or else on the hosts or the cluster of its VMs. A host is more
- * telling than its cluster.
+ * Returns where a finding is pinned: on its part or that part's owner, or else on the hosts or the cluster of its VMs.
+ * A host is more telling than its cluster.
  * @param {Drawing} drawing
  * @param {Finding} finding
  */
 function boardsFor({layout, boards}, {part, vms}) {
     const names = new Set(vms);
     const used = new Set(layout.vms.filter(({name}) => names.has(name)).map(({host}) => host));
-    const own = part === null ? undefined : boards.get(part);
+    const own = part === null ? undefined : boards.get(part) ?? boards.get(part.split("/")[0]);
     if (own !== undefined && !(used.size === 1 && layout.clusters.some(({name}) => name === part))) {
         return [own];
     }
