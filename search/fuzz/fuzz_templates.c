@@ -9,10 +9,9 @@
 /* Returns the subject's only workload with a template, or NULL. */
 static struct yaml_node *workload_of(const struct fuzz_subject *subject)
 {
-    const struct yaml_node *timeline = yaml_tree_get(subject->sketch.root, "timeline");
     struct yaml_node *found = NULL;
     uint32_t count = 0;
-    for (const struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
+    for (const struct yaml_node *item = sketch_first(subject->sketch.root, "timeline");
          item != NULL; item = item->next) {
         struct yaml_node *workload = yaml_tree_get(item, "workload");
         if (yaml_tree_get(workload, "template") != NULL) {
@@ -37,8 +36,8 @@ static bool is_plain(const char *text)
 static void set_key(struct fuzz_subject *subject, const char *key, const char *name, size_t length)
 {
     struct sketch *sketch = &subject->sketch;
-    yaml_tree_put(workload_of(subject), key, (struct source_place){0},
-                  sketch_parse(sketch, arena_print(&sketch->arena, "'%.*s'", (int)length, name)));
+    sketch_put(sketch, workload_of(subject), key,
+               arena_print(&sketch->arena, "'%.*s'", (int)length, name));
 }
 
 const char *fuzz_templates_cell(struct fuzz *fuzz, const char *own, const char *choice)

@@ -7,17 +7,6 @@
 
 #define LINUX_COMMIT_INTERVAL "5s"
 
-static void put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml)
-{
-    yaml_tree_put(map, key, (struct source_place){0}, sketch_parse(sketch, yaml));
-}
-
-static struct yaml_node *first_of(const struct yaml_node *map, const char *key)
-{
-    const struct yaml_node *value = yaml_tree_get(map, key);
-    return value != NULL ? value->first_child : NULL;
-}
-
 static bool has(const struct yaml_node *map, const char *key)
 {
     return yaml_tree_get(map, key) != NULL;
@@ -26,23 +15,24 @@ static bool has(const struct yaml_node *map, const char *key)
 /* Gives a volatile write cache to each disk of the node that says nothing about its cache. */
 static void make_caches_volatile(struct sketch *sketch, struct yaml_node *node)
 {
-    if (first_of(node, "disks") == NULL ||
+    if (sketch_first(node, "disks") == NULL ||
         yaml_tree_get(node, "disks")->kind != YAML_NODE_SEQUENCE) {
         return;
     }
 
     const char *disks = "";
-    for (const struct yaml_node *disk = first_of(node, "disks"); disk != NULL; disk = disk->next) {
+    for (const struct yaml_node *disk = sketch_first(node, "disks"); disk != NULL;
+         disk = disk->next) {
         disks = arena_print(&sketch->arena,
                             disk->kind == YAML_NODE_SCALAR ? "%s{size: %s}, " : "%s%s, ", disks,
                             yaml_flow_text(&sketch->arena, disk));
     }
-    put(sketch, node, "disks", arena_print(&sketch->arena, "[%s]", disks));
+    sketch_put(sketch, node, "disks", arena_print(&sketch->arena, "[%s]", disks));
 
-    for (struct yaml_node *disk = first_of(node, "disks"); disk != NULL; disk = disk->next) {
+    for (struct yaml_node *disk = sketch_first(node, "disks"); disk != NULL; disk = disk->next) {
         if (!has(disk, "model") && !has(disk, "lazy-cache") && !has(disk, "keeps")) {
-            put(sketch, disk, "lazy-cache", "true");
-            put(sketch, disk, "keeps", "subset");
+            sketch_put(sketch, disk, "lazy-cache", "true");
+            sketch_put(sketch, disk, "keeps", "subset");
         }
     }
 }
@@ -53,7 +43,7 @@ static void set_commit_interval(struct sketch *sketch, const struct yaml_node *v
     const struct yaml_node *file_system = yaml_tree_get(guest, "file-system");
     if (has(vm, "disks") && has(guest, "image") && !has(guest, "commit-interval") &&
         (file_system == NULL || strcmp(file_system->text, "ext4") == 0)) {
-        put(sketch, guest, "commit-interval", LINUX_COMMIT_INTERVAL);
+        sketch_put(sketch, guest, "commit-interval", LINUX_COMMIT_INTERVAL);
     }
 }
 
@@ -68,11 +58,12 @@ void server_disks_prepare(struct sketch *sketch)
     if (is_written_plan(sketch)) {
         return;
     }
-    for (struct yaml_node *node = first_of(sketch->root, "nodes"); node != NULL;
+    for (struct yaml_node *node = sketch_first(sketch->root, "nodes"); node != NULL;
          node = node->next) {
         make_caches_volatile(sketch, node);
     }
-    for (const struct yaml_node *vm = first_of(sketch->root, "vms"); vm != NULL; vm = vm->next) {
+    for (const struct yaml_node *vm = sketch_first(sketch->root, "vms"); vm != NULL;
+         vm = vm->next) {
         set_commit_interval(sketch, vm);
     }
 }

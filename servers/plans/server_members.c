@@ -80,8 +80,7 @@ static void name_members(struct sketch *sketch, struct yaml_node *workload, uint
         }
     }
     if (count > 0) {
-        yaml_tree_put(workload, "members", (struct source_place){0},
-                      sketch_parse(sketch, arena_print(&sketch->arena, "[%s]", names)));
+        sketch_put(sketch, workload, "members", arena_print(&sketch->arena, "[%s]", names));
         name_in_scenario(scenario, nth, (struct scenario_parts){parts, count});
     }
 }

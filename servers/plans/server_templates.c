@@ -121,17 +121,16 @@ void server_templates_measure(struct servers_window *window, const struct run_re
 
 void server_templates_name_servers(struct sketch *sketch, const struct servers_window *window)
 {
-    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
     if (window->tests.server_count == 0) {
         return;
     }
-    for (struct yaml_node *item = timeline->first_child; item != NULL; item = item->next) {
+    for (struct yaml_node *item = sketch_first(sketch->root, "timeline"); item != NULL;
+         item = item->next) {
         struct yaml_node *workload = yaml_tree_get(item, "workload");
         if (yaml_tree_get(workload, "template") != NULL &&
             yaml_tree_get(workload, "servers") == NULL) {
-            yaml_tree_put(
-                workload, "servers", (struct source_place){0},
-                sketch_parse(sketch, arena_print(&sketch->arena, "[%s]", window->tests.servers)));
+            sketch_put(sketch, workload, "servers",
+                       arena_print(&sketch->arena, "[%s]", window->tests.servers));
         }
     }
 }

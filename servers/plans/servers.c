@@ -44,19 +44,6 @@ sim_time servers_fork_time(const struct servers_window *window, uint64_t slot)
 
 /* ---- editing the scenario ---- */
 
-static void put_yaml(struct sketch *sketch, struct yaml_node *map, const char *key,
-                     const char *yaml)
-{
-    yaml_tree_put(map, key, (struct source_place){0}, sketch_parse(sketch, yaml));
-}
-
-/* Returns the first child of the map's value for `key`, or NULL if there is none. */
-static struct yaml_node *first_child_at(const struct yaml_node *map, const char *key)
-{
-    const struct yaml_node *value = yaml_tree_get(map, key);
-    return value != NULL ? value->first_child : NULL;
-}
-
 /* Writes the digest of each image, the order of its files' times, and whether it resumes, into the sketch (V5). */
 static void pin_images(struct sketch *sketch, const struct scenario *scenario)
 {
@@ -69,10 +56,10 @@ static void pin_images(struct sketch *sketch, const struct scenario *scenario)
             const char *order = image_store_order(&sketch->arena, scenario, image);
             yaml_tree_remove(node, "file-order");
             if (order[0] != '\0' && strlen(order) <= FILE_ORDER_STORED_BYTES_MAX) {
-                put_yaml(sketch, node, "file-order", arena_print(&sketch->arena, "'%s'", order));
+                sketch_put(sketch, node, "file-order", arena_print(&sketch->arena, "'%s'", order));
             }
-            put_yaml(sketch, node, "digest", arena_print(&sketch->arena, "'%s'", boot.digest));
-            put_yaml(sketch, node, "resume", image->resumes ? "true" : "false");
+            sketch_put(sketch, node, "digest", arena_print(&sketch->arena, "'%s'", boot.digest));
+            sketch_put(sketch, node, "resume", image->resumes ? "true" : "false");
         }
     }
 }
@@ -86,10 +73,10 @@ static void pin_prepared_disks(struct sketch *sketch, const struct scenario *sce
         struct yaml_node *node = yaml_tree_get(sketch->root, "prepare");
         const char *order = prepared_store_order_to_pin(&sketch->arena, scenario);
         if (order != NULL) {
-            put_yaml(sketch, node, "file-order", arena_print(&sketch->arena, "'%s'", order));
+            sketch_put(sketch, node, "file-order", arena_print(&sketch->arena, "'%s'", order));
         }
-        put_yaml(sketch, node, "digest",
-                 arena_print(&sketch->arena, "'%s'", basename(disks.folder)));
+        sketch_put(sketch, node, "digest",
+                   arena_print(&sketch->arena, "'%s'", basename(disks.folder)));
     }
 }
 
@@ -100,19 +87,7 @@ static void start_vms_with_nodes(struct sketch *sketch)
          vm = vm->next) {
         if (yaml_tree_get(yaml_tree_get(vm, "guest"), "image") != NULL &&
             yaml_tree_get(vm, "cluster") == NULL && yaml_tree_get(vm, "starts-with-node") == NULL) {
-            put_yaml(sketch, vm, "starts-with-node", "true");
-        }
-    }
-}
-
-/* Gives a full checkup to each workload that specifies none (V7). */
-static void add_full_checkups(struct sketch *sketch)
-{
-    for (struct yaml_node *item = first_child_at(sketch->root, "timeline"); item != NULL;
-         item = item->next) {
-        struct yaml_node *workload = yaml_tree_get(item, "workload");
-        if (workload != NULL && yaml_tree_get(workload, "checkup") == NULL) {
-            put_yaml(sketch, workload, "checkup", "full");
+            sketch_put(sketch, vm, "starts-with-node", "true");
         }
     }
 }
@@ -130,16 +105,20 @@ static bool has_later_fault(const struct scenario *scenario)
     return false;
 }
 
-/* Lets each workload outlast the faults of plans (V12). `recovers-within` needs that in any case. */
-static void add_continuations(struct sketch *sketch, const struct scenario *scenario)
+/* Gives each workload a full checkup (V7), and lets it outlast the faults of plans (V12). `recovers-within`
+ * needs the latter in any case. */
+static void complete_workloads(struct sketch *sketch, const struct scenario *scenario)
 {
-    for (struct yaml_node *item = first_child_at(sketch->root, "timeline"); item != NULL;
+    for (struct yaml_node *item = sketch_first(sketch->root, "timeline"); item != NULL;
          item = item->next) {
         struct yaml_node *workload = yaml_tree_get(item, "workload");
+        if (workload != NULL && yaml_tree_get(workload, "checkup") == NULL) {
+            sketch_put(sketch, workload, "checkup", "full");
+        }
         if (workload != NULL && yaml_tree_get(workload, "outlasts") == NULL &&
             yaml_tree_get(workload, "template") == NULL &&
             (!has_later_fault(scenario) || yaml_tree_get(workload, "recovers-within") != NULL)) {
-            put_yaml(sketch, workload, "outlasts", "'fuzz[0-9]*'");
+            sketch_put(sketch, workload, "outlasts", "'fuzz[0-9]*'");
         }
     }
 }
@@ -164,7 +143,7 @@ static void limit_starts(struct sketch *sketch, const struct yaml_node *guest)
             yaml_tree_put(service, "run", (struct source_place){0}, run);
         }
         if (yaml_tree_get(service, "start-limit") == NULL) {
-            put_yaml(sketch, service, "start-limit", START_LIMIT);
+            sketch_put(sketch, service, "start-limit", START_LIMIT);
         }
     }
 }
@@ -174,16 +153,15 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
     pin_images(sketch, scenario);
     pin_prepared_disks(sketch, scenario);
     start_vms_with_nodes(sketch);
-    add_full_checkups(sketch);
-    add_continuations(sketch, scenario);
-    for (const struct yaml_node *vm = first_child_at(sketch->root, "vms"); vm != NULL;
+    complete_workloads(sketch, scenario);
+    for (const struct yaml_node *vm = sketch_first(sketch->root, "vms"); vm != NULL;
          vm = vm->next) {
         limit_starts(sketch, yaml_tree_get(vm, "guest"));
     }
     server_disks_prepare(sketch);
     /* Otherwise a finding would be named after its file. */
     if (yaml_tree_get(sketch->root, "name") == NULL) {
-        put_yaml(sketch, sketch->root, "name", "''");
+        sketch_put(sketch, sketch->root, "name", "''");
         yaml_tree_get(sketch->root, "name")->text =
             arena_print(&sketch->arena, "%s", scenario->name);
     }
@@ -239,18 +217,18 @@ void servers_set_end(struct sketch *sketch, const struct scenario_end *written, 
     struct yaml_node *end = yaml_tree_get(sketch->root, "end");
     if (written->kind == SCENARIO_END_AT) {
         sim_time at = MAX(written->at_ns, window_end + MAX(recovery_ns, checkup_ns)) + overtime;
-        put_yaml(sketch, end, "at", sketch_time(sketch, roundup(at, SIM_MS)));
+        sketch_put(sketch, end, "at", sketch_time(sketch, roundup(at, SIM_MS)));
         return;
     }
     if (written->kind == SCENARIO_END_AFTER_LAST) {
-        put_yaml(sketch, end, "after-last",
-                 sketch_time(sketch, MAX(scenario_end_tail_ns(written), recovery_ns)));
+        sketch_put(sketch, end, "after-last",
+                   sketch_time(sketch, MAX(scenario_end_tail_ns(written), recovery_ns)));
     } else if (recovery_ns > written->then_ns) {
-        put_yaml(sketch, end, "then", sketch_time(sketch, recovery_ns));
+        sketch_put(sketch, end, "then", sketch_time(sketch, recovery_ns));
     }
-    put_yaml(sketch, end, "at-most",
-             sketch_time(sketch, written->at_most_ns + roundup(overtime, SIM_S) + recovery_ns +
-                                     checkup_ns));
+    sketch_put(sketch, end, "at-most",
+               sketch_time(sketch, written->at_most_ns + roundup(overtime, SIM_S) + recovery_ns +
+                                       checkup_ns));
 }
 
 /* ---- faults ---- */
@@ -360,42 +338,28 @@ static bool is_setup_job(const struct scenario *scenario, uint32_t vm, const cha
     return false;
 }
 
-static bool runs_workload(const struct scenario *scenario, uint32_t vm)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        if (workload != NULL &&
-            (workload->vm == vm || (workload->template != NULL && workload->vm == SIM_NONE &&
-                                    scenario->vms[vm].guest.program_count == 0))) {
-            return true;
-        }
-    }
-    return false;
-}
+/* What the workloads say about a VM. */
+struct workload_roles {
+    bool runs_workload;
+    bool is_listed;      /* It is among the `servers` of a workload. */
+    bool are_all_listed; /* A test template names its `servers`, so all other VMs are clients. */
+};
 
-/* Returns whether the VM is among the `servers` of any workload. */
-static bool is_listed_as_server(const struct scenario *scenario, uint32_t vm)
+static struct workload_roles roles_of(const struct scenario *scenario, uint32_t vm)
 {
+    const bool has_services = scenario->vms[vm].guest.program_count > 0;
+    struct workload_roles roles = {};
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        if (workload != NULL &&
-            fault_has_part(&workload->servers, (struct scenario_part){SCENARIO_VM, vm})) {
-            return true;
+        const struct scenario_workload *each = scenario_workload_of(&scenario->timeline[i]);
+        if (each != NULL) {
+            const bool runs_anywhere = each->template != NULL && each->vm == SIM_NONE;
+            roles.runs_workload |= each->vm == vm || (runs_anywhere && !has_services);
+            roles.is_listed |=
+                fault_has_part(&each->servers, (struct scenario_part){SCENARIO_VM, vm});
+            roles.are_all_listed |= each->template != NULL && each->servers.count > 0;
         }
     }
-    return false;
-}
-
-/* Returns whether a test template names its `servers`, so that all other VMs are clients. */
-static bool lists_all_servers(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        if (workload != NULL && workload->template != NULL && workload->servers.count > 0) {
-            return true;
-        }
-    }
-    return false;
+    return roles;
 }
 
 bool servers_may_strike_alone(const struct scenario *scenario, uint32_t vm,
@@ -438,15 +402,16 @@ static bool is_client(const struct scenario *scenario, uint32_t vm)
         servers_container(scenario, vm, 0) == NULL) {
         return true;
     }
-    if (lists_all_servers(scenario)) {
-        return !is_listed_as_server(scenario, vm);
+    const struct workload_roles roles = roles_of(scenario, vm);
+    if (roles.are_all_listed) {
+        return !roles.is_listed;
     }
-    bool may_serve = scenario->vm_count == 1 || is_listed_as_server(scenario, vm);
+    bool may_serve = scenario->vm_count == 1 || roles.is_listed;
     if (may_serve && scenario->vms[vm].disk_count > 0) {
         return false;
     }
     if (scenario->vms[vm].guest.program_count == 0) {
-        return runs_workload(scenario, vm);
+        return roles.runs_workload;
     }
     return is_setup_job(scenario, vm, NULL);
 }
@@ -489,7 +454,7 @@ uint32_t servers_count_nodes(const struct scenario *scenario)
 
 bool servers_may_embed_store(const struct scenario *scenario, uint32_t vm)
 {
-    return scenario->vms[vm].guest.program_count == 0 || runs_workload(scenario, vm);
+    return scenario->vms[vm].guest.program_count == 0 || roles_of(scenario, vm).runs_workload;
 }
 
 bool servers_keeps_data(const struct scenario *scenario, uint32_t vm)
@@ -502,9 +467,7 @@ uint32_t servers_count_with_data(const struct scenario *scenario)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        if (servers_keeps_data(scenario, i)) {
-            count++;
-        }
+        count += servers_keeps_data(scenario, i);
     }
     return count;
 }

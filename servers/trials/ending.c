@@ -1,6 +1,5 @@
 #include "servers/trials/ending.h"
 
-#include "checks/cause/fault_classes.h"
 #include "checks/checkup/checkup.h"
 #include "checks/judge/cluster/judge_health.h"
 #include "checks/judge/facts.h"
@@ -20,6 +19,7 @@
 #include "language/yaml/yaml_flow.h"
 #include "search/campaign/jobs.h"
 #include "search/fuzz/plans/budget.h"
+#include "search/fuzz/trials/settle.h"
 #include "servers/workloads/judge_workloads.h"
 #include "sim/chance.h"
 #include "testbed/run/run.h"
@@ -39,7 +39,7 @@
 #define REBOOT_TURN         2U /* So does one of N5, in this turn and in each that N4 cannot use. */
 #define DRIFT_HEARTBEATS    8  /* After this many heartbeats, every member has measured a drift. */
 
-#define TARGETED_EVERY  4U /* One targeted fault in this many gets an ending of N6. */
+#define SELDOM_EVERY 4U /* One targeted fault in this many gets an ending of N6. */
 #define CHANGES_OF_WORK 5U /* So many acknowledged changes show that the servers work (N6). */
 
 /* The endings of N4. */
@@ -303,6 +303,15 @@ static uint32_t find_healthy(const struct scenario *scenario, uint32_t victim, u
     return healthy;
 }
 
+uint32_t ending_period(const struct scenario *scenario, uint32_t victim, enum fault_class sort)
+{
+    const uint32_t healthy = find_healthy(scenario, victim, SIM_NONE);
+    if (healthy == SIM_NONE || !(fault_class_is_absence(sort) || fault_class_harms_data(sort))) {
+        return 0;
+    }
+    return 1;
+}
+
 static uint32_t count_peers(const struct scenario *scenario, uint32_t victim)
 {
     uint32_t count = 0;
@@ -363,23 +372,24 @@ struct ending ending_for_servers(const struct judge *judge, const struct plan_ru
         plan_rules_allow(rules, FAMILY_MACHINE) && rules->faults_max > ENDING_FAULTS_MAX &&
         scenario->cluster_count == 0 &&
         (rules->down_max == BUDGET_QUORUM || rules->down_max >= servers_count_with_data(scenario));
-    const bool is_due = (fault_class_is_absence(sort) || fault_class_harms_data(sort)) &&
-                        (item->trigger == SCENARIO_AT || plan % TARGETED_EVERY == 0);
+    const uint32_t victim = find_victim(scenario, item);
+    const uint32_t period = victim != SIM_NONE ? ending_period(scenario, victim, sort) : 0;
+    const bool is_due =
+        period > 0 && plan % (item->trigger == SCENARIO_AT ? period : SELDOM_EVERY) == 0;
     const uint32_t workload = judge_promised_data_between(judge, seen->started_at, seen->ended_at);
     if (!may_stop_all || !is_due || seen->ended_at == SIM_NEVER || workload == SIM_NONE) {
         return (struct ending){0};
     }
 
-    const uint32_t victim = find_victim(scenario, item);
     const uint32_t leader = server_leader_at(&rules->servers.leaders, seen->started_at);
-    const uint32_t late = victim != SIM_NONE ? find_healthy(scenario, victim, leader) : SIM_NONE;
+    const uint32_t late = find_healthy(scenario, victim, leader);
     struct ending ending = {.state = ENDING_TO_BE_WRITTEN,
                             .at = MAX(seen->ended_at - SIM_MS, seen->started_at),
                             .gap_ns = roundup(rules->servers.checkup_ns, SIM_S),
                             .is_of_servers = true,
                             .workload = workload};
     /* A test template also counts its commands as acknowledged, so its history gives no such count. */
-    if (late != SIM_NONE && count_peers(scenario, victim) > 1 &&
+    if (count_peers(scenario, victim) > 1 &&
         scenario_workload_of(&scenario->timeline[workload])->template == NULL) {
         const struct op_history *history = &judge_workload(judge, workload)->history;
         ending.acknowledged =
@@ -389,9 +399,8 @@ struct ending ending_for_servers(const struct judge *judge, const struct plan_ru
     /* A kill is cheaper. But it leaves the page cache, which can hide what a disk has lost, and it does
      * not stop a mirror in the kernel. */
     const bool prefers_power_cut = fault_class_harms_data(sort) || sort == FAULT_CLASS_POWER_CUT;
-    const bool is_possible =
-        late != SIM_NONE && (stop_servers(&ending, scenario, late, prefers_power_cut) ||
-                             stop_servers(&ending, scenario, late, !prefers_power_cut));
+    const bool is_possible = stop_servers(&ending, scenario, late, prefers_power_cut) ||
+                             stop_servers(&ending, scenario, late, !prefers_power_cut);
     return is_possible ? ending : (struct ending){0};
 }
 
@@ -421,9 +430,8 @@ static void add_server_items(const struct ending *ending, struct sketch *sketch)
     /* The checkup after a long outage may take longer by the length of that outage. */
     const bool is_fixed = scenario->end.kind == SCENARIO_END_AT;
     const sim_time end = scenario_end_limit_or(&scenario->end, SCENARIO_PATIENCE_NS);
-    yaml_tree_put(yaml_tree_get(sketch->root, "end"), is_fixed ? "at" : "at-most",
-                  (struct source_place){0},
-                  sketch_parse(sketch, sketch_time(sketch, end + (2 * ending->gap_ns))));
+    sketch_put(sketch, yaml_tree_get(sketch->root, "end"), is_fixed ? "at" : "at-most",
+               sketch_time(sketch, end + (2 * ending->gap_ns)));
     scenario_free(scenario);
 }
 
@@ -542,26 +550,13 @@ struct ending_job {
     struct sketch *sketch;
 };
 
-/* Returns whether an oracle has failed so far. */
-static bool has_violation(const struct run *run)
-{
-    for (uint32_t i = 0; i < ORACLES; i++) {
-        struct oracle_verdict verdict;
-        oracles_verdict(run_oracles(run), (enum oracle)i, &verdict);
-        if (verdict.held == TRUTH_FALSE) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Advances the run until the timeline item `last_checkup` is over or an oracle fails, and stores
  * the result in `ending`. */
 static void run_checkups(struct ending *ending, struct run *run, uint32_t last_checkup)
 {
     bool is_running = true, is_over = false;
     sim_time now = ending->at;
-    while (is_running && !is_over && !has_violation(run)) {
+    while (is_running && !is_over && !settle_has_violation(run)) {
         const char *how = NULL;
         now += POLL_INTERVAL_NS;
         is_running = run_go(run, now) == RUN_GOES_ON;
@@ -569,7 +564,7 @@ static void run_checkups(struct ending *ending, struct run *run, uint32_t last_c
     }
     ending->until = roundup(now + SIM_S, SIM_S);
     ending->skip_reasons = judge_health(run_judge(run))->skip_reasons;
-    if (has_violation(run)) {
+    if (settle_has_violation(run)) {
         ending->state = ENDING_TO_BE_WRITTEN;
     } else {
         ending->state = is_over ? ENDING_OVER : ENDING_UNFINISHED;
@@ -623,7 +618,7 @@ struct ending ending_try(struct run *run, struct scenario *scenario, struct sket
         .sketch = sketch,
     };
 
-    if (has_violation(run)) {
+    if (settle_has_violation(run)) {
         return (struct ending){0};
     }
 

@@ -32,6 +32,7 @@
 #ifndef ORRERY_SEARCH_ENDING_H
 #define ORRERY_SEARCH_ENDING_H
 
+#include "checks/cause/fault_classes.h"
 #include "search/fuzz/plans/plan.h"
 
 #define ENDING_FAULTS_MAX  2U
@@ -69,6 +70,8 @@ struct ending {
  * ending_items_max() free timeline slots. The call blocks. */
 struct ending ending_try(struct run *run, struct scenario *scenario, struct sketch *sketch,
                          uint64_t plan, double cpu_limit);
+/* Returns of how many plans with such a fault of a server with data one gets an ending of N6, or 0. */
+uint32_t ending_period(const struct scenario *scenario, uint32_t victim, enum fault_class sort);
 /* Returns the ending of N6 for a plan that has passed, or a zeroed struct. `fault` is the timeline index
  * of the plan's only fault. */
 struct ending ending_for_servers(const struct judge *judge, const struct plan_rules *rules,

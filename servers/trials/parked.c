@@ -506,8 +506,7 @@ static bool find_route(const struct sketch *base, struct sketch *plan, sim_time 
                        struct route *route)
 {
     const struct yaml_node *own = yaml_tree_get(base->root, "timeline");
-    const struct yaml_node *timeline = yaml_tree_get(plan->root, "timeline");
-    const struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
+    const struct yaml_node *item = sketch_first(plan->root, "timeline");
     for (uint32_t i = 0; own != NULL && item != NULL && i < own->child_count; i++) {
         item = item->next;
     }

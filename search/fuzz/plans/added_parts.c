@@ -259,8 +259,7 @@ static void add_unaligned_disks(struct sketch *sketch)
     scenario_free(scenario);
 
     struct yaml_node *saved = sketch_save(sketch);
-    const struct yaml_node *vms = yaml_tree_get(sketch->root, "vms");
-    for (struct yaml_node *vm = vms != NULL ? vms->first_child : NULL; vm != NULL; vm = vm->next) {
+    for (struct yaml_node *vm = sketch_first(sketch->root, "vms"); vm != NULL; vm = vm->next) {
         const struct yaml_node *disks = yaml_tree_get(vm, "disks");
         struct yaml_node *guest = yaml_tree_get(vm, "guest");
         if (disks == NULL || disks->first_child == NULL || guest == NULL ||

@@ -409,7 +409,7 @@ static void set_tied(struct sketch *sketch, const struct edit *edit)
 static void skip_first_step(struct sketch *sketch, struct yaml_node *item)
 {
     const char *next = yaml_flow_text(&sketch->arena, yaml_tree_get(item->next, "fault"));
-    yaml_tree_put(item, "fault", (struct source_place){0}, sketch_parse(sketch, next));
+    sketch_put(sketch, item, "fault", next);
     sketch_remove(sketch, item->next);
 }
 
@@ -436,7 +436,7 @@ void edit_apply(struct sketch *sketch, const struct edit *edit)
         rename_below(sketch->root, edit->node->key, edit->text);
         break;
     case EDIT_ONCE:
-        yaml_tree_put(edit->node, "times", (struct source_place){0}, sketch_parse(sketch, "1"));
+        sketch_put(sketch, edit->node, "times", "1");
         break;
     case EDIT_SKIP:
         skip_first_step(sketch, edit->node);

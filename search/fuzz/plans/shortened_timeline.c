@@ -121,8 +121,7 @@ static void cut_item(struct sketch *sketch, struct yaml_node *item, sim_time cut
 static struct scenario *cut_timeline(struct sketch *sketch, sim_time cut, bool keeps_conditions)
 {
     struct yaml_node *saved = sketch_save(sketch);
-    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
-    struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
+    struct yaml_node *item = sketch_first(sketch->root, "timeline");
     for (struct yaml_node *next = NULL; item != NULL; item = next) {
         next = item->next;
         if (keeps_conditions || yaml_tree_get(item, "when") == NULL) {

@@ -43,8 +43,7 @@ static bool refers_to_sweep(const char *text)
 /* Removes from the list under `key` the entries that refer to the fault of `sweep`. */
 static void remove_users_of_sweep(struct sketch *sketch, const char *key)
 {
-    const struct yaml_node *list = yaml_tree_get(sketch->root, key);
-    for (const struct yaml_node *each = list != NULL ? list->first_child : NULL; each != NULL;
+    for (const struct yaml_node *each = sketch_first(sketch->root, key); each != NULL;
          each = each->next) {
         if (refers_to_sweep(yaml_flow_text(&sketch->arena, each))) {
             sketch_remove(sketch, each);
@@ -84,9 +83,20 @@ void sketch_close(struct sketch *sketch)
     arena_close(&sketch->arena);
 }
 
+struct yaml_node *sketch_first(const struct yaml_node *map, const char *key)
+{
+    const struct yaml_node *value = yaml_tree_get(map, key);
+    return value != NULL ? value->first_child : NULL;
+}
+
+void sketch_put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml)
+{
+    yaml_tree_put(map, key, (struct source_place){0}, sketch_parse(sketch, yaml));
+}
+
 void sketch_set(struct sketch *sketch, const char *key, const char *yaml)
 {
-    yaml_tree_put(sketch->root, key, (struct source_place){0}, sketch_parse(sketch, yaml));
+    sketch_put(sketch, sketch->root, key, yaml);
 }
 
 struct yaml_node *sketch_inject(struct sketch *sketch, const char *yaml)
@@ -131,9 +141,8 @@ void sketch_copy_plan(struct sketch *sketch, const struct sketch *from)
 
 void sketch_open_outcomes(struct sketch *sketch)
 {
-    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
-    for (const struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
-         item != NULL; item = item->next) {
+    for (const struct yaml_node *item = sketch_first(sketch->root, "timeline"); item != NULL;
+         item = item->next) {
         struct yaml_node *outcome = yaml_tree_get(item, "outcome");
         if (outcome != NULL) {
             outcome->text = "any";
@@ -215,8 +224,7 @@ void sketch_remove_injected(struct sketch *sketch)
 
 struct yaml_node *sketch_schedule(const struct sketch *sketch)
 {
-    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
-    for (struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL; item != NULL;
+    for (struct yaml_node *item = sketch_first(sketch->root, "timeline"); item != NULL;
          item = item->next) {
         const struct yaml_node *name = yaml_tree_get(item, "as");
         if (name != NULL && strcmp(name->text, SKETCH_SCHEDULE) == 0) {

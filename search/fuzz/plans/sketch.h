@@ -37,7 +37,10 @@ void sketch_close(struct sketch *sketch);
 
 /* Parses `text`, which must be valid YAML, into a tree in the sketch's arena. */
 struct yaml_node *sketch_parse(struct sketch *sketch, const char *text);
-/* Sets a top-level key. */
+/* Returns the first child of the map's value for `key`, or NULL if there is none. */
+struct yaml_node *sketch_first(const struct yaml_node *map, const char *key);
+/* These set a key of `map`, or a top-level key. */
+void sketch_put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml);
 void sketch_set(struct sketch *sketch, const char *key, const char *yaml);
 /* Appends an item to the timeline and returns it. In `yaml`, undo items may follow the item,
  * separated by commas. */

@@ -48,9 +48,8 @@ static void set_text(struct yaml_node *node, const char *text)
 static void put_number(struct neighbour *neighbour, struct yaml_node *map, const char *key,
                        int64_t number)
 {
-    yaml_tree_put(map, key, (struct source_place){0},
-                  sketch_parse(neighbour->sketch,
-                               arena_print(&neighbour->sketch->arena, "%" PRId64, number)));
+    sketch_put(neighbour->sketch, map, key,
+               arena_print(&neighbour->sketch->arena, "%" PRId64, number));
 }
 
 /* ---- instants (N2, N3) ---- */
@@ -394,8 +393,7 @@ static bool make_harder(struct sketch *sketch, uint32_t number)
     const bool is_same_server = strcmp(original, yaml_flow_text(&sketch->arena, fault)) == 0;
 
     struct yaml_node *item = add_outage(&neighbour, fault, first, is_same_server);
-    yaml_tree_put(item, "as", (struct source_place){0},
-                  sketch_parse(sketch, injection_unused_name(scenario, sketch)));
+    sketch_put(sketch, item, "as", injection_unused_name(scenario, sketch));
     scenario_free(scenario);
     return true;
 }

@@ -273,17 +273,22 @@ static sim_time last_change(const struct judge *judge, const struct scenario *sc
     return last;
 }
 
-bool settle_is_healthy(const struct run *run)
+bool settle_has_violation(const struct run *run)
 {
-    const struct judge *judge = run_judge(run);
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
         oracles_verdict(run_oracles(run), (enum oracle)i, &oracle);
         if (oracle.held == TRUTH_FALSE) {
-            return false;
+            return true;
         }
     }
-    return settle_guests_are_ready(judge, judge_scenario(judge)) &&
+    return false;
+}
+
+bool settle_is_healthy(const struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    return !settle_has_violation(run) && settle_guests_are_ready(judge, judge_scenario(judge)) &&
            may_pass(judge, judge_scenario(judge));
 }
 

@@ -42,6 +42,8 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
                     sim_time healed_at, struct guest_tracer *tracer);
 /* Returns whether every guest that boots an image is ready. */
 bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario);
+/* Returns whether an oracle has failed so far. */
+bool settle_has_violation(const struct run *run);
 /* Returns whether the run may pass if it ends now: every guest is ready, and no oracle or expectation
  * for the end is false. */
 bool settle_is_healthy(const struct run *run);
