@@ -142,7 +142,7 @@ static void add_faultless_runs(void *state, struct server_round *round, uint32_t
         round_add(round, run);
     }
     if (!round->has_measured && round->rules->servers.may_settle &&
-        may_lose_unsynced_data(round->rules)) {
+        !round->rules->servers.is_prepared && may_lose_unsynced_data(round->rules)) {
         run.step = DRAFT_AS_WRITTEN;
         run.starts_settled = run.measures_window = true;
         run.watches_takeover = true; /* The walk's map of this start needs the leaders. */

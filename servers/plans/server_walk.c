@@ -296,8 +296,9 @@ static void add_fault_track(struct server_walk *walk, const struct walk_server *
     struct single_step fault = {.kind = kind,
                                 .vm = server->vm,
                                 .container = container,
-                                .needs_settled_start =
-                                    walk->window->may_settle && class_of(kind) == CLASS_REBOOTS};
+                                .needs_settled_start = walk->window->may_settle &&
+                                                       !walk->window->is_prepared &&
+                                                       class_of(kind) == CLASS_REBOOTS};
     for (uint32_t i = 0; i < walk->stop_count; i++) {
         const struct walk_stop *stop = walk->stops[i];
         if (stop != &walk->ordinary) {

@@ -18,6 +18,7 @@
  *      writes, and ext4 commits as often as Linux does by default.
  *  V9. A plan has a fresh or a settled start. In a settled one, all servers run `sync` at `begin`,
  *      and the faults come after that. The item counts as part of the scenario, and not as injected.
+ *      Servers that `prepare` has set up completely need no settled start.
  * V10. Each service has a `start-limit`, unless the scenario says otherwise.
  * V11. If the timeline pauses before `begin`, the kernel meanwhile writes what the first start has not
  *      synced. Some plans therefore cut the power early in that pause, and run from time 0.
@@ -88,6 +89,7 @@ struct servers_window {
     uint32_t command_count,
         undone_commands; /* The second has a bit for each command with an undo. */
     bool may_settle;     /* A server has a disk, and the run had no settled start. */
+    bool is_prepared;    /* No server with a disk is set up during the run (V9). */
     bool is_replicated;  /* The servers run on several nodes, or in several containers. */
     bool has_initiators; /* A LUN or share is presented to guests. */
     char late_item[NAME_BYTES_MAX + 1]; /* The first item that starts after all workloads, or "". */

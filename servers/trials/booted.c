@@ -1,10 +1,12 @@
 #include "servers/trials/booted.h"
 
+#include "language/rules/fault_rules.h"
 #include "language/scenario_load.h"
 #include "language/storage/scenario_initiators.h"
 #include "language/timeline/scenario_end.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
+#include "language/vms/scenario_prepare.h"
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/trial_child.h"
@@ -174,6 +176,22 @@ static void skip_start(struct servers_window *window, const struct run_result *r
     }
 }
 
+/* Returns whether `prepare` has set the VM up, and neither a `setup` nor an `exec` does more before `begin`. */
+static bool is_prepared(const struct run_result *result, uint32_t vm, sim_time begin)
+{
+    const struct scenario *scenario = result->scenario;
+    bool is = scenario_prepares_vm(scenario, vm);
+    for (uint32_t i = 0; i < scenario->vms[vm].guest.program_count; i++) {
+        is &= scenario->vms[vm].guest.programs[i].setup == NULL;
+    }
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_exec *exec = scenario_exec_of(&scenario->timeline[i]);
+        is &= exec == NULL || judge_action_start(result->judge, i) >= begin ||
+              !fault_has_part(&exec->vms, (struct scenario_part){SCENARIO_VM, vm});
+    }
+    return is;
+}
+
 /* Lets the window of a run with a settled start begin when the servers have synced. */
 static void skip_sync(struct servers_window *window, const struct run_result *result)
 {
@@ -181,6 +199,11 @@ static void skip_sync(struct servers_window *window, const struct run_result *re
     const char *how = NULL;
     window->may_settle =
         sync.kind == SCENARIO_NO_PART && servers_count_with_data(result->scenario) > 0;
+    window->is_prepared = true;
+    for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
+        window->is_prepared &=
+            !servers_keeps_data(result->scenario, vm) || is_prepared(result, vm, window->begin);
+    }
     if (sync.kind != SCENARIO_ACTION) {
         return;
     }

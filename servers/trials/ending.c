@@ -10,11 +10,14 @@
 #include "checks/spare/spare.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
+#include "language/rules/fault_rules.h"
 #include "language/scenario_load.h"
 #include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 #include "language/timeline/scenario_end.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/timeline/timeline_expand.h"
+#include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/campaign/jobs.h"
@@ -39,7 +42,7 @@
 #define REBOOT_TURN         2U /* So does one of N5, in this turn and in each that N4 cannot use. */
 #define DRIFT_HEARTBEATS    8  /* After this many heartbeats, every member has measured a drift. */
 
-#define SELDOM_EVERY 4U /* One targeted fault in this many gets an ending of N6. */
+#define SELDOM_EVERY 4U /* The period of N8, and that of targeted faults. */
 #define CHANGES_OF_WORK 5U /* So many acknowledged changes show that the servers work (N6). */
 
 /* The endings of N4. */
@@ -303,13 +306,28 @@ static uint32_t find_healthy(const struct scenario *scenario, uint32_t victim, u
     return healthy;
 }
 
+static bool share_lun(const struct scenario *scenario, uint32_t a, uint32_t b)
+{
+    bool share = false;
+    for (uint32_t i = 0; i < scenario->lun_count; i++) {
+        share |= fault_has_part(&scenario->luns[i]->vms, (struct scenario_part){SCENARIO_VM, a}) &&
+                 fault_has_part(&scenario->luns[i]->vms, (struct scenario_part){SCENARIO_VM, b});
+    }
+    return share;
+}
+
 uint32_t ending_period(const struct scenario *scenario, uint32_t victim, enum fault_class sort)
 {
     const uint32_t healthy = find_healthy(scenario, victim, SIM_NONE);
     if (healthy == SIM_NONE || !(fault_class_is_absence(sort) || fault_class_harms_data(sort))) {
         return 0;
     }
-    return 1;
+
+    const bool are_hosts = scenario_has_domains(scenario);
+    if (share_lun(scenario, victim, healthy)) {
+        return are_hosts && scenario->vms[victim].disk_count == 1 ? 0 : SELDOM_EVERY;
+    }
+    return are_hosts && sort == FAULT_CLASS_KILL ? SELDOM_EVERY : 1;
 }
 
 static uint32_t count_peers(const struct scenario *scenario, uint32_t victim)
@@ -337,13 +355,15 @@ static bool stop_servers(struct ending *ending, const struct scenario *scenario,
                          bool cuts_power)
 {
     struct report_text names[ENDING_FAULTS_MAX] = {0};
+    const bool may_kill = !scenario_has_domains(scenario); /* A kill leaves the guests running. */
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct scenario_vm *own = &scenario->vms[vm];
         if (!servers_is_server(scenario, vm)) {
             continue;
         }
         if (scenario_guest_has_spared(&own->guest) ||
-            (cuts_power ? !is_alone_on_node(scenario, vm) : own->guest.program_count == 0)) {
+            (cuts_power ? !is_alone_on_node(scenario, vm)
+                        : !may_kill || own->guest.program_count == 0)) {
             return false;
         }
         report_add(&names[vm == late], "%s'%s'", names[vm == late].length > 0 ? ", " : "",

@@ -28,7 +28,10 @@
  *      may act on a time-out. But if another peer returns with it, the wait ends once the two do work.
  *  N7. That ending needs an expectation about data, a change that was acknowledged during the fault, and
  *      rules that let all servers be down. Only oracles and expectations about data judge it, because no
- *      system promises to answer while all its servers are down. */
+ *      system promises to answer while all its servers are down.
+ *  N8. It also needs a harmed copy. Hosts of guests have none if they share a LUN and have no second disk.
+ *      The harm is doubtful if other servers share a LUN, or if only the services of a host were killed.
+ *      One such plan in four gets the ending. */
 #ifndef ORRERY_SEARCH_ENDING_H
 #define ORRERY_SEARCH_ENDING_H
 

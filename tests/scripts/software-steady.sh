@@ -49,3 +49,11 @@ search 1 --runs 20
 write true '{when: work.end}' 'watchdog: i6300esb'
 search 0
 ((early == 0)) || fail 'a plan with a watchdog has ended early'
+
+# So may the timeout of an array, but not after a mere kill. The first two plans cut the power and kill.
+write true '{when: work.end}'
+sed -i 's/^nodes: {node1: {/networks: {san: 1Gbit\/s}\nsans: {array: {portals: [san], disks: [1GiB]}}\n&nics: [san], /' it.yaml
+search 0 --runs 1
+((early == 0)) || fail 'a power cut beside an array has ended early'
+search 0 --runs 2
+((early == 1)) || fail 'a kill beside an array has not ended early'

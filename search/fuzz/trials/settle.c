@@ -1,6 +1,7 @@
 #include "search/fuzz/trials/settle.h"
 
 #include "base/process_copy.h"
+#include "checks/cause/fault_classes.h"
 #include "checks/judge/expectations/unrest.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/storage/judge_replica.h"
@@ -244,6 +245,19 @@ bool settle_guests_are_ready(const struct judge *judge, const struct scenario *s
     return true;
 }
 
+/* Returns whether an item may disturb a request to an array. Workloads, commands, kills of services and
+ * faults of a connection between two VMs do not. */
+static bool may_disturb_array(const struct scenario_item *item)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    if (item->kind == SCENARIO_FAULT && fault->target == SCENARIO_FAULT_CONNECTION) {
+        return fault->connection.from.kind != SCENARIO_VM ||
+               fault->connection.to.kind != SCENARIO_VM;
+    }
+    return item->kind != SCENARIO_EXEC && item->kind != SCENARIO_RESEED &&
+           scenario_workload_of(item) == NULL && fault_class_of(item) != FAULT_CLASS_KILL;
+}
+
 /* Returns whether a watchdog, a fence agent or the timeout of a LUN may strike long after a fault,
  * with no sign of it before. */
 static bool has_long_timeouts(const struct scenario *scenario)
@@ -253,7 +267,12 @@ static bool has_long_timeouts(const struct scenario *scenario)
             return true;
         }
     }
-    return scenario->san_count > 0 || scenario->software_count > 0;
+    for (uint32_t i = 0; i < scenario->item_count && scenario->san_count > 0; i++) {
+        if (may_disturb_array(&scenario->timeline[i])) {
+            return true;
+        }
+    }
+    return scenario->software_count > 0;
 }
 
 /* Returns when an item, a service or the holder of a resource last changed, or SIM_NEVER while a

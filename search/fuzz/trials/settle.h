@@ -36,8 +36,8 @@ void settle_await_returns(struct run *run);
  *  2. A plan extends the scenario so that the servers can recover. The rest of that extension is
  *     skipped once the run is steady: for 10 s it has been healthy, and no item, service or holder of
  *     a resource has changed. A run is not steady while an oracle waits, or if its world has long
- *     timeouts, such as a watchdog's. A run with a fixed end also skips the rest once
- *     `rules->recovery_ns` has passed since the faults ended at `healed_at`. */
+ *     timeouts, such as a watchdog's, or an array's after a fault that may have disturbed it. A run
+ *     with a fixed end also skips the rest once `rules->recovery_ns` has passed since `healed_at`. */
 bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time from,
                     sim_time healed_at, struct guest_tracer *tracer);
 /* Returns whether every guest that boots an image is ready. */

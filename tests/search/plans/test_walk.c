@@ -194,6 +194,19 @@ Test(walk, gives_each_role_each_variant_and_reboots_after_a_sync)
     }
 }
 
+Test(walk, reboots_prepared_servers_without_a_sync)
+{
+    struct plan_rules rules = rules_of_world();
+    uint32_t count = 0;
+    rules.servers.is_prepared = true;
+    (void)plan_search(&rules, 300, true);
+    for (uint32_t i = 0; i < search.count; i++) {
+        cr_expect_not(draft_starts_settled(&search.drafts[i]));
+        count += reboots(single_of(i));
+    }
+    cr_expect_gt(count, 0);
+}
+
 Test(walk, each_variant_decides_its_fault)
 {
     struct sketch sketch;
