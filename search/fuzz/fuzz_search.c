@@ -84,6 +84,7 @@ struct search {
     struct fuzz_subject *subject;
     struct schedule *schedule;
     struct trial as_written; /* The run of the scenario as it is written. */
+    bool has_moved_end;      /* That run was too short for its checkup, and is made again. */
     uint64_t next;  /* The index, in the subject's series, of the next plan to put into a batch. */
     uint64_t count; /* The number of plans to run, plus those that have been left out. */
     uint64_t turn_end;    /* The value of `next` at which the turn is over. */
@@ -282,6 +283,11 @@ static bool on_written_done(void *context, uint32_t index, const struct trial *t
 {
     (void)index;
     struct search *search = context;
+    if (!search->has_moved_end && trial->verdict.status == COMMAND_UNKNOWN &&
+        servers_allow_for_checkup(&search->subject->sketch, &trial->verdict.window)) {
+        search->has_moved_end = true;
+        return true;
+    }
     note_control(search->fuzz, search->subject, trial);
     fuzz_caveats_note_written(search->subject, trial);
     if (trial->failure_count > 0) {
@@ -414,6 +420,9 @@ static struct trial_verdict measure_window(struct search *search)
                                 .finds_leader = plan_kind(&subject->rules)->tests_guests};
     const double cpu_before = fuzz->runner.cpu_seconds;
     struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
+    if (search->has_moved_end) {
+        verdict = trial_run(&fuzz->runner, &batch);
+    }
     subject->fault_free_seconds = fuzz->runner.cpu_seconds - cpu_before + verdict.spared_seconds;
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
     if (subject->rules.only_pauses) {

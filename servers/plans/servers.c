@@ -4,6 +4,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/fault_rules.h"
+#include "language/scenario_load.h"
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_end.h"
@@ -229,6 +230,18 @@ void servers_set_end(struct sketch *sketch, const struct scenario_end *written, 
     sketch_put(sketch, end, "at-most",
                sketch_time(sketch, written->at_most_ns + roundup(overtime, SIM_S) + recovery_ns +
                                        checkup_ns));
+}
+
+bool servers_allow_for_checkup(struct sketch *sketch, const struct servers_window *window)
+{
+    struct scenario *scenario = window->ack_count > 0 ? sketch_load_tree(sketch) : NULL;
+    const bool is_cut = scenario != NULL && window->run_end + SIM_MS >=
+                                                scenario_end_limit_or(&scenario->end, SIM_NEVER);
+    if (is_cut) {
+        servers_set_end(sketch, &scenario->end, window->run_end, 0, 0, window->checkup_ns);
+    }
+    scenario_free(scenario);
+    return is_cut;
 }
 
 /* ---- faults ---- */

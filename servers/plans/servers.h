@@ -118,6 +118,9 @@ bool servers_need_recovery(const struct scenario *scenario);
  * that last `overtime` beyond the window (V2). */
 void servers_set_end(struct sketch *sketch, const struct scenario_end *written, sim_time window_end,
                      sim_time overtime, sim_time recovery_ns, sim_time checkup_ns);
+/* If the run without faults has reached the sketch's limit, moves that to leave time for the checkup of V7.
+ * Returns whether it did. */
+bool servers_allow_for_checkup(struct sketch *sketch, const struct servers_window *window);
 
 /* Returns how long a restart has to wait so that each workload shows whether the servers recover
  * without it. `limit_ns` stands for a missing `recovers-within`; with 0, such a workload does not count. */

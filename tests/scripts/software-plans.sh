@@ -69,6 +69,14 @@ plan=$(sed -n 's/.*other, which answers no reads (see --plan \([0-9]*\))$/\1/p' 
 expect_exit 0 "$orrery" run plan.yaml
 expect_said 'answered no read'
 
+# ---- the full checkup of a search gets its time also in the run without faults ----
+late='add: "after 400 add {value}|after 90 exit 1|add {value}", list: list'
+for end in 'at: 3s' 'when: w.end, at-most: 3s'; do
+    echo "{extends: world.yaml, timeline: [$(work "$late")], end: {$end}, expect: [w.lost == 0]}" >short.yaml
+    expect_exit 0 "$orrery" run short.yaml --set timeline.w.workload.servers=db
+    expect_exit 0 "$orrery" fuzz short.yaml --set timeline.w.workload.servers=db --jobs 1 --runs 2 --faults clock
+done
+
 # ---- offered commands are mixed with faults, and shrunk ----
 echo "{extends: world.yaml, timeline: [$(work "$adds")], end: {when: w.end}, expect: [w.invented == 0]}" >it.yaml
 expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --fail-fast --set 'accept=[wrong-answers/w/lost]' \
