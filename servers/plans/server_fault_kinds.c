@@ -89,9 +89,7 @@ uint32_t server_fault_kinds_of_vm(const struct scenario *scenario, uint32_t vm)
 {
     uint32_t kinds = 0;
     for (uint32_t i = 0; i < server_fault_kind_count; i++) {
-        if (server_fault_kind_fits(&server_fault_kinds[i], scenario, vm)) {
-            kinds |= 1U << i;
-        }
+        kinds |= (uint32_t)server_fault_kind_fits(&server_fault_kinds[i], scenario, vm) << i;
     }
     return kinds;
 }

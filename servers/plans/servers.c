@@ -269,61 +269,28 @@ uint32_t servers_weight(const struct catalog_row *row)
 {
     /* The table omits orders that roll a VM back in time, and faults that affect only the node
      * software. */
-    static const struct {
-        const char *name;
-        uint32_t weight;
-    } weights[] = {
-        {"server-cut-off", 8},
-        {"partition", 3},
-        {"link-down", 4},
-        {"link-one-way", 2},
-        {"link-flap", 1},
-        {"link-delay", 3},
-        {"switch-crash", 1},
-        {"line-down", 4},
-        {"line-slow", 2},
-        {"site-cut-off", 4},
-        {"site-crash", 2},
-        {"loss", 2},
-        {"reorder", 1},
-        {"duplicate", 1},
-        {"node-crash", 7},
-        {"node-freeze", 2},
-        {"power-cut", 2},
-        {"vm-crash", 3},
-        {"vm-hang", 3},
-        {"vm-steal", 1},
-        {"vm-pause", 1},
-        {"service-kill", 6},
-        {"service-pause", 5},
-        {"stutter", 2},
-        {"disk-latency", 3},
-        {"disk-throttle", 1},
-        {"array-crash", 5},
-        {"array-hang", 1},
-        {"array-fail-over", 1},
-        {"controller-down", 1},
-        {"live-migrate", 2},
-        {"quick-migrate", 1},
-        {"shared-nothing", 1},
-        {"servers-power-cut", 8},
-        {"servers-kill", 3},
-        {"preempt", 3},
-        {"guest-clock", 5},
-        {"guest-drift", 1},
-        {"guest-disk-errors", 6},
-        {"guest-disk-full", 5},
-        {"burst", 5},
-        {"service-cut-off", 12},
-        {"container-partition", 3},
-        {"guest-write-fails", 5},
-        {"guest-sync-fails", 2},
-        {"write-back-power-cut", 7},
+    static const char *const rows_by_weight[][14] = {
+        [12] = {"service-cut-off"},
+        [8] = {"server-cut-off", "servers-power-cut"},
+        [7] = {"node-crash", "write-back-power-cut"},
+        [6] = {"service-kill", "guest-disk-errors"},
+        [5] = {"service-pause", "array-crash", "guest-clock", "guest-disk-full", "burst",
+               "guest-write-fails"},
+        [4] = {"link-down", "line-down", "site-cut-off"},
+        [3] = {"partition", "link-delay", "vm-crash", "vm-hang", "disk-latency", "servers-kill",
+               "preempt", "container-partition"},
+        [2] = {"link-one-way", "line-slow", "site-crash", "loss", "node-freeze", "power-cut",
+               "stutter", "live-migrate", "guest-sync-fails"},
+        [1] = {"link-flap", "switch-crash", "reorder", "duplicate", "vm-steal", "vm-pause",
+               "disk-throttle", "array-hang", "array-fail-over", "controller-down", "quick-migrate",
+               "shared-nothing", "guest-drift"},
     };
 
-    for (size_t i = 0; i < ARRAY_LENGTH(weights); i++) {
-        if (strcmp(weights[i].name, row->name) == 0) {
-            return weights[i].weight;
+    for (uint32_t weight = 0; weight < ARRAY_LENGTH(rows_by_weight); weight++) {
+        for (const char *const *name = rows_by_weight[weight]; *name != NULL; name++) {
+            if (strcmp(*name, row->name) == 0) {
+                return weight;
+            }
         }
     }
     bool is_opt_in = (FAMILIES_DEFAULT >> row->family & 1U) == 0;

@@ -97,14 +97,10 @@ static sim_time longest_checkup(const struct scenario *scenario)
     sim_time longest = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        /* A test template waits so long for its drivers, for the services, and for its last command. */
-        sim_time waits = 1;
-        if (workload == NULL) {
-            waits = 0;
-        } else if (workload->template != NULL) {
-            waits = 3;
+        if (workload != NULL) {
+            /* A test template waits so long for its drivers, for the services, and for its last command. */
+            longest = MAX(longest, (workload->template != NULL ? 3 : 1) * workload->checkup_ns);
         }
-        longest = MAX(longest, waits > 0 ? waits * workload->checkup_ns : 0);
     }
     return longest > 0 ? longest : SCENARIO_CHECKUP_NS;
 }
@@ -309,9 +305,7 @@ struct servers_window booted_window(const struct run_result *result)
 
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);
-        if (workload != NULL) {
-            acknowledged += workload->acknowledged;
-        }
+        acknowledged += workload != NULL ? workload->acknowledged : 0;
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);

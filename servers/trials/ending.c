@@ -103,9 +103,7 @@ static struct single_failure failure_for_turn(const struct single_failure *failu
     }
     uint32_t kinds = 1;
     for (uint32_t i = 1; i < count; i++) {
-        if (!single_failures_are_alike(&failures[i - 1], &failures[i])) {
-            kinds++;
-        }
+        kinds += !single_failures_are_alike(&failures[i - 1], &failures[i]);
     }
     uint32_t first = 0;
     for (uint64_t kind = 0; kind < position % kinds; kind++) {

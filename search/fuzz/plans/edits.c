@@ -21,8 +21,7 @@ static void add_edit(struct edits *edits, struct edit edit)
 {
     if (edits->count == edits->capacity) {
         edits->capacity = 2 * edits->capacity + CAPACITY_MIN;
-        struct edit *items = checked_realloc(edits->items, edits->capacity * sizeof *items);
-        edits->items = items;
+        edits->items = checked_realloc(edits->items, edits->capacity * sizeof *edits->items);
     }
     edits->items[edits->count++] = edit;
 }
@@ -44,9 +43,7 @@ static bool is_value_of_key(const struct yaml_node *node, const char *key)
 /* Parses the node as a time. Returns 0 if the node is NULL or holds no time. */
 static sim_time parse_time(const struct yaml_node *node)
 {
-    char error[QUANTITY_ERROR_BYTES];
-    int64_t time = 0;
-    return node != NULL && quantity_parse(QUANTITY_TIME, node->text, &time, error) ? time : 0;
+    return sketch_quantity(node, QUANTITY_TIME, 0);
 }
 
 /* Returns the value of `key` in a timeline item or in its action, or NULL. */
@@ -255,9 +252,7 @@ static void add_section_edits(struct edits *edits, struct yaml_node *section, bo
     }
     bool is_original = true;
     for (struct yaml_node *node = section->first_child; node != NULL; node = node->next) {
-        if (node == injected) {
-            is_original = false;
-        }
+        is_original &= node != injected;
         if (is_original) {
             add_removal(edits, node);
             add_subranges(edits, node, 1);
@@ -336,7 +331,7 @@ static bool starts_item_before(const struct sketch *sketch, const struct edit *e
     if (edit->kind == EDIT_SHIFT) {
         return time > 0 && edits_first_start(sketch) - edit->shift_ns < time;
     }
-    const struct yaml_node value = {.text = edit->text};
+    const struct yaml_node value = {.kind = YAML_NODE_SCALAR, .text = edit->text};
     return edit->text != NULL && is_value_of_key(edit->node, "at") && parse_time(&value) < time;
 }
 
@@ -361,17 +356,16 @@ sim_time edits_item_start(const struct yaml_node *item)
     if (from == NULL) {
         from = yaml_tree_get(item, "at");
     }
-    return from != NULL && from->kind == YAML_NODE_SCALAR ? parse_time(from) : 0;
+    return parse_time(from);
 }
 
 sim_time edits_first_start(const struct sketch *sketch)
 {
     sim_time first = SIM_NEVER;
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
-        if (sketch_is_undo(item)) {
-            continue;
+        if (!sketch_is_undo(item)) {
+            first = min_i64(first, edits_item_start(item));
         }
-        first = min_i64(first, edits_item_start(item));
     }
     return first != SIM_NEVER ? first : 0;
 }

@@ -176,20 +176,12 @@ static bool has_pool(const struct scenario *scenario)
     return false;
 }
 
-static bool has_offers(const struct scenario *scenario)
+/* Returns whether some VM has one of the things that `count` counts. */
+static bool any_vm_has(const struct scenario *scenario,
+                       uint32_t (*count)(const struct scenario *, uint32_t))
 {
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        if (servers_offer_count(scenario, vm) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_containers(const struct scenario *scenario)
-{
-    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        if (servers_container(scenario, vm, 0) != NULL) {
+        if (count(scenario, vm) > 0) {
             return true;
         }
     }
@@ -199,46 +191,24 @@ static bool has_containers(const struct scenario *scenario)
 /* Returns whether the scenario has what the row's traits require. */
 static bool supports_traits(const struct scenario *scenario, const struct catalog_row *row)
 {
-    if (catalog_has(row, CATALOG_NEEDS_POOL) && !has_pool(scenario)) {
-        return false;
-    }
-    if (catalog_has(row, CATALOG_NEEDS_STREAMS) && !has_streams(scenario)) {
-        return false;
-    }
-    if (catalog_has(row, CATALOG_NEEDS_IMAGE) && !scenario_boots_images(scenario)) {
-        return false;
-    }
-    if (catalog_has(row, CATALOG_NEEDS_ISOLATED) && !has_containers(scenario)) {
-        return false;
-    }
-    if (catalog_has(row, CATALOG_TAKES_TWO_DOWN) && scenario->node_count < 2) {
-        return false;
-    }
-    return true;
+    return (!catalog_has(row, CATALOG_NEEDS_POOL) || has_pool(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_STREAMS) || has_streams(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_IMAGE) || scenario_boots_images(scenario)) &&
+           (!catalog_has(row, CATALOG_NEEDS_ISOLATED) ||
+            any_vm_has(scenario, servers_container_count)) &&
+           (!catalog_has(row, CATALOG_TAKES_TWO_DOWN) || scenario->node_count > 1);
 }
 
 /* Returns whether the scenario has enough parts for the variables in the row's pattern. */
 static bool supports_variables(const struct scenario *scenario, const struct catalog_row *row)
 {
-    if (scenario->node_count == 0 && catalog_uses(row, 'N')) {
-        return false;
-    }
-    if (scenario->node_count < 2 && catalog_uses(row, 'R')) {
-        return false;
-    }
-    if (scenario->vm_count == 0 && catalog_uses(row, 'V')) {
-        return false;
-    }
-    if (scenario->client_count == 0 && catalog_uses(row, 'K')) {
-        return false;
-    }
-    if (scenario->controller_count == 0 && catalog_uses(row, 'C')) {
-        return false;
-    }
-    if (catalog_uses(row, 'Y') && !has_offers(scenario)) {
-        return false;
-    }
-    return !catalog_uses(row, 'Q') || servers_count_with_data(scenario) > 1;
+    return (scenario->node_count > 0 || !catalog_uses(row, 'N')) &&
+           (scenario->node_count > 1 || !catalog_uses(row, 'R')) &&
+           (scenario->vm_count > 0 || !catalog_uses(row, 'V')) &&
+           (scenario->client_count > 0 || !catalog_uses(row, 'K')) &&
+           (scenario->controller_count > 0 || !catalog_uses(row, 'C')) &&
+           (!catalog_uses(row, 'Y') || any_vm_has(scenario, servers_offer_count)) &&
+           (!catalog_uses(row, 'Q') || servers_count_with_data(scenario) > 1);
 }
 
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row)
@@ -292,9 +262,10 @@ static const char *node_list(struct writer *w, const struct scenario_parts *part
     return arena_print(&w->sketch->arena, "[%s]", list);
 }
 
-/* Returns $W (all VMs with an image) if `kind` is SCENARIO_VM. Otherwise returns $E (all nodes
- * except the target, $N if the pattern has it, and the nodes of clients). */
-static const char *guest_list(struct writer *w, enum scenario_part_kind kind, uint32_t target)
+/* Returns $W (all VMs with an image) or $X (`only_servers`) if `kind` is SCENARIO_VM. Otherwise returns
+ * $E (all nodes except the target, $N if the pattern has it, and the nodes of clients). */
+static const char *guest_list(struct writer *w, enum scenario_part_kind kind, uint32_t target,
+                              bool only_servers)
 {
     bool has_other = catalog_uses(&catalog[w->injection->row], 'N');
     uint32_t other =
@@ -305,7 +276,7 @@ static const char *guest_list(struct writer *w, enum scenario_part_kind kind, ui
         bool is_listed = kind == SCENARIO_VM
                              ? w->scenario->vms[i].guest.image != NULL
                              : i != target && i != other && !servers_is_exempt(w->scenario, part);
-        if (is_listed) {
+        if (is_listed && (!only_servers || servers_is_server(w->scenario, i))) {
             list = arena_print(&w->sketch->arena, "%s%s, ", list, yaml_name(w, part));
         }
     }
@@ -318,19 +289,6 @@ static const char *container_key(struct writer *w, uint32_t vm)
     const char *name =
         servers_container(w->scenario, vm, injection_choice(w->injection, CHOICE_CONTAINER));
     return name != NULL ? arena_print(&w->sketch->arena, ", service: '%s'", name) : "";
-}
-
-/* Returns $X, the YAML list of all server VMs. */
-static const char *all_servers(struct writer *w)
-{
-    const char *list = "";
-    for (uint32_t i = 0; i < w->scenario->vm_count; i++) {
-        if (servers_is_server(w->scenario, i)) {
-            list = arena_print(&w->sketch->arena, "%s%s, ", list,
-                               yaml_name(w, (struct scenario_part){SCENARIO_VM, i}));
-        }
-    }
-    return arena_print(&w->sketch->arena, "[%s]", list);
 }
 
 /* Returns $Q: all servers that keep data, or a random majority of them. For SCENARIO_NODE, the
@@ -514,7 +472,7 @@ static const char *expand_variable(struct writer *w, char letter)
         return yaml_name(w, draw_place(w));
     case 'W':
     case 'E':
-        return guest_list(w, target.kind, target.index);
+        return guest_list(w, target.kind, target.index, false);
     case 'Y':
     case 'Z':
         return offer_keys(w, letter == 'Z');
@@ -523,7 +481,7 @@ static const char *expand_variable(struct writer *w, char letter)
     case 'c':
         return server_containers_keys(&w->sketch->arena, scenario, w->injection);
     case 'X':
-        return all_servers(w);
+        return guest_list(w, SCENARIO_VM, SIM_NONE, true);
     case 'Q':
         return draw_server_list(w, target.kind);
     case 'H':
@@ -605,12 +563,8 @@ static const struct schema_key *key_before(struct arena *arena, const char *text
     }
     const char *brace = name - 1;
     for (uint32_t depth = 0; *brace != '{' || depth > 0; brace--) {
-        if (*brace == '}') {
-            depth++;
-        }
-        if (*brace == '{') {
-            depth--;
-        }
+        depth += *brace == '}';
+        depth -= *brace == '{';
     }
     bool is_item = brace == text || brace[-2] != ':';
     const struct schema_map *map = is_item ? schema_key_find(&schema_scenario, "timeline")->map
@@ -722,21 +676,20 @@ const char *injection_text(const struct injection *injection, const struct scena
                        .scenario = scenario,
                        .sketch = sketch,
                        .chance = pattern_chance(injection)};
-    const char *action = catalog[injection->row].pattern;
-    if ((catalog_uses(&catalog[injection->row], 'A') && expand_variable(&w, 'A') == NULL) ||
-        (catalog_uses(&catalog[injection->row], 'J') && expand_variable(&w, 'J') == NULL) ||
-        (catalog_uses(&catalog[injection->row], 'Y') && expand_variable(&w, 'Y') == NULL) ||
-        (catalog_uses(&catalog[injection->row], 'c') && expand_variable(&w, 'c') == NULL) ||
-        (catalog_has(&catalog[injection->row], CATALOG_NEEDS_ISOLATED) &&
-         catalog_uses(&catalog[injection->row], 'F') && *expand_variable(&w, 'F') == '\0') ||
+    const struct catalog_row *row = &catalog[injection->row];
+    if ((catalog_uses(row, 'A') && expand_variable(&w, 'A') == NULL) ||
+        (catalog_uses(row, 'J') && expand_variable(&w, 'J') == NULL) ||
+        (catalog_uses(row, 'Y') && expand_variable(&w, 'Y') == NULL) ||
+        (catalog_uses(row, 'c') && expand_variable(&w, 'c') == NULL) ||
+        (catalog_has(row, CATALOG_NEEDS_ISOLATED) && catalog_uses(row, 'F') &&
+         *expand_variable(&w, 'F') == '\0') ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }
     w.name = injection_unused_name(scenario, sketch);
-    const char *items = steps_to_items(&sketch->arena, action, injection->step_delay);
+    const char *items = steps_to_items(&sketch->arena, row->pattern, injection->step_delay);
     const char *text = arena_print(&sketch->arena, "{%s, %s", trigger_keys(&w, &injection->start),
                                    expand_pattern(&w, "{", items) + 1);
-    const struct catalog_row *row = &catalog[injection->row];
     const bool is_permanent = injection->duration == INJECTION_PERMANENT &&
                               catalog_uses(row, 'D') && !catalog_has_steps(row);
     return is_permanent ? without_duration(sketch, text) : text;

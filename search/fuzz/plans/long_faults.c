@@ -65,10 +65,7 @@ struct injection planner_maybe_prolong(struct planner *p, struct injection next,
     }
     /* Long outages are rarer in a world with an array, where they cost more to simulate. */
     const uint32_t usual_odds = p->scenario->san_count > 0 ? 8 : 3;
-    if (one_in(p, prefers_long ? 2 : usual_odds)) {
-        return prolong(p, next);
-    }
-    return next;
+    return one_in(p, prefers_long ? 2 : usual_odds) ? prolong(p, next) : next;
 }
 
 /* Adds a long loss in one direction, or a long delay of hundreds of milliseconds. */

@@ -282,10 +282,7 @@ static int compare_ranks(const void *left, const void *right)
     if (a->rank != b->rank) {
         return a->rank < b->rank ? -1 : 1;
     }
-    if (a->index != b->index) {
-        return a->index < b->index ? -1 : 1;
-    }
-    return 0;
+    return (a->index > b->index) - (a->index < b->index);
 }
 
 static int compare_times(const void *left, const void *right)
@@ -343,9 +340,7 @@ static uint32_t count_targeted_faults(const struct draft *draft)
 {
     uint32_t count = 0;
     for (; draft != NULL; draft = draft->parent) {
-        if (draft->step == DRAFT_TARGETED_FAULT) {
-            count++;
-        }
+        count += draft->step == DRAFT_TARGETED_FAULT;
     }
     return count;
 }
@@ -463,9 +458,7 @@ static uint32_t count_untried(const struct candidate *candidates, uint32_t count
     uint32_t untried = 0;
     for (const struct candidate *each = candidates; each < candidates + count; each++) {
         bool is_relevant = !after_fault || !each->kind->is_seen_without_fault;
-        if (is_relevant && each->kind->tries[each->fault_kind] == 0) {
-            untried++;
-        }
+        untried += is_relevant && each->kind->tries[each->fault_kind] == 0;
     }
     return untried;
 }

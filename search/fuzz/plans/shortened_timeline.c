@@ -87,29 +87,18 @@ struct shortened_timeline shortened_timeline_of(const struct plan_rules *rules, 
 
 /* ---- shortening the timeline ---- */
 
-/* Returns the item's value under `key`, or QUANTITY_ABSENT if it is missing or not a plain
- * quantity. */
-static int64_t quantity_at(const struct yaml_node *item, const char *key, enum quantity_kind kind)
-{
-    char error[QUANTITY_ERROR_BYTES];
-    const struct yaml_node *node = yaml_tree_get(item, key);
-    int64_t value = QUANTITY_ABSENT;
-    bool is_plain = node != NULL && node->kind == YAML_NODE_SCALAR &&
-                    quantity_parse(kind, node->text, &value, error);
-    return is_plain ? value : QUANTITY_ABSENT;
-}
-
 /* Removes the item if it starts at or after `cut`, and otherwise drops its repetitions from
  * `cut` on. */
 static void cut_item(struct sketch *sketch, struct yaml_node *item, sim_time cut)
 {
-    sim_time at = quantity_at(item, "at", QUANTITY_TIME);
-    sim_time every = quantity_at(item, "every", QUANTITY_TIME);
+    sim_time at = sketch_quantity(yaml_tree_get(item, "at"), QUANTITY_TIME, QUANTITY_ABSENT);
+    sim_time every = sketch_quantity(yaml_tree_get(item, "every"), QUANTITY_TIME, QUANTITY_ABSENT);
     if (at >= cut) {
         sketch_remove(sketch, item);
     } else if (at >= 0 && every > 0) {
         int64_t times =
-            min_i64(quantity_at(item, "times", QUANTITY_COUNT), howmany(cut - at, every));
+            min_i64(sketch_quantity(yaml_tree_get(item, "times"), QUANTITY_COUNT, QUANTITY_ABSENT),
+                    howmany(cut - at, every));
         const char *text = arena_print(&sketch->arena, "%" PRId64, times);
         yaml_tree_put(item, "times", item->key_place, sketch_parse(sketch, text));
     }

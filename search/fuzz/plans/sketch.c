@@ -89,6 +89,15 @@ struct yaml_node *sketch_first(const struct yaml_node *map, const char *key)
     return value != NULL ? value->first_child : NULL;
 }
 
+int64_t sketch_quantity(const struct yaml_node *node, enum quantity_kind kind, int64_t otherwise)
+{
+    char error[QUANTITY_ERROR_BYTES];
+    int64_t value = 0;
+    const bool is_plain = node != NULL && node->kind == YAML_NODE_SCALAR &&
+                          quantity_parse(kind, node->text, &value, error);
+    return is_plain ? value : otherwise;
+}
+
 void sketch_put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml)
 {
     yaml_tree_put(map, key, (struct source_place){0}, sketch_parse(sketch, yaml));
@@ -111,9 +120,7 @@ struct yaml_node *sketch_inject(struct sketch *sketch, const char *yaml)
         next = item->next;
         item->next = NULL;
         yaml_tree_append(yaml_tree_get(sketch->root, "timeline"), item);
-        if (!sketch_is_undo(item)) {
-            sketch->injected++;
-        }
+        sketch->injected += !sketch_is_undo(item);
     }
     added_items_mark(&sketch->arena, sketch->root);
     return first;
@@ -159,17 +166,13 @@ struct yaml_node *sketch_injected(const struct sketch *sketch)
     const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
     uint32_t remaining = 0;
     for (const struct yaml_node *item = timeline->first_child; item != NULL; item = item->next) {
-        if (!sketch_is_undo(item)) {
-            remaining++;
-        }
+        remaining += !sketch_is_undo(item);
     }
     SIM_ASSERT(remaining >= sketch->injected);
     struct yaml_node *item = timeline->first_child;
     for (; item != NULL && (remaining > sketch->injected || sketch_is_undo(item));
          item = item->next) {
-        if (!sketch_is_undo(item)) {
-            remaining--;
-        }
+        remaining -= !sketch_is_undo(item);
     }
     return item;
 }

@@ -39,6 +39,8 @@ void sketch_close(struct sketch *sketch);
 struct yaml_node *sketch_parse(struct sketch *sketch, const char *text);
 /* Returns the first child of the map's value for `key`, or NULL if there is none. */
 struct yaml_node *sketch_first(const struct yaml_node *map, const char *key);
+/* Returns the quantity in `node`, or `otherwise` if that is NULL or holds none. */
+int64_t sketch_quantity(const struct yaml_node *node, enum quantity_kind kind, int64_t otherwise);
 /* These set a key of `map`, or a top-level key. */
 void sketch_put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml);
 void sketch_set(struct sketch *sketch, const char *key, const char *yaml);

@@ -137,7 +137,7 @@ static void move_start(struct neighbour *neighbour, struct plan_trigger trigger,
 static void choose_other_call(struct neighbour *neighbour, struct yaml_node *item,
                               struct yaml_node *pattern)
 {
-    const int64_t nth = MAX(plan_items_quantity(yaml_tree_get(item, "nth"), QUANTITY_COUNT), 1);
+    const int64_t nth = MAX(sketch_quantity(yaml_tree_get(item, "nth"), QUANTITY_COUNT, 0), 1);
     if (draw(neighbour, 0, 1) == 0) {
         put_number(neighbour, item, "nth", draw(neighbour, 1, nth + NTH_SPREAD));
     }
@@ -151,7 +151,7 @@ static void choose_other_call(struct neighbour *neighbour, struct yaml_node *ite
 static void prolong_preemption(struct neighbour *neighbour, const struct yaml_node *fault)
 {
     struct yaml_node *duration = yaml_tree_get(fault, "for");
-    const int64_t ms = plan_items_quantity(duration, QUANTITY_TIME) / SIM_MS;
+    const int64_t ms = sketch_quantity(duration, QUANTITY_TIME, 0) / SIM_MS;
     if (yaml_tree_get(fault, "preempt") != NULL && ms > 0) {
         set_text(duration, sketch_time(neighbour->sketch,
                                        draw(neighbour, ms, PREEMPTION_FACTOR * ms) * SIM_MS));
@@ -357,7 +357,7 @@ static struct yaml_node *add_outage(struct neighbour *neighbour, const struct ya
 {
     struct sketch *sketch = neighbour->sketch;
     const struct yaml_node *length = yaml_tree_get(yaml_tree_get(first, "fault"), "for");
-    const int64_t length_ms = plan_items_quantity(length, QUANTITY_TIME) / SIM_MS;
+    const int64_t length_ms = sketch_quantity(length, QUANTITY_TIME, 0) / SIM_MS;
     int64_t delay_ms = draw(neighbour, 0, length_ms);
     if (is_same_server) {
         delay_ms = length_ms + draw(neighbour, 1, RECOVERY_MS);

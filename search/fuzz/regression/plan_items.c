@@ -27,21 +27,11 @@ struct yaml_node *plan_items_next(const struct yaml_node *root, const struct yam
     return item;
 }
 
-int64_t plan_items_quantity(const struct yaml_node *node, enum quantity_kind kind)
-{
-    char error[QUANTITY_ERROR_BYTES];
-    int64_t value = 0;
-    return node != NULL && node->kind == YAML_NODE_SCALAR &&
-                   quantity_parse(kind, node->text, &value, error)
-               ? value
-               : 0;
-}
-
 static struct plan_trigger trigger_in(struct yaml_node *map, const char *condition,
                                       const char *time)
 {
     return (struct plan_trigger){map, yaml_tree_get(map, condition), yaml_tree_get(map, time),
-                                 plan_items_quantity(yaml_tree_get(map, time), QUANTITY_TIME)};
+                                 sketch_quantity(yaml_tree_get(map, time), QUANTITY_TIME, 0)};
 }
 
 struct plan_trigger plan_item_trigger(struct yaml_node *item)

@@ -19,8 +19,6 @@ struct plan_trigger {
 struct yaml_node *plan_items_next(const struct yaml_node *root, const struct yaml_node *previous);
 const char *plan_item_name(const struct yaml_node *item);
 struct plan_trigger plan_item_trigger(struct yaml_node *item);
-/* Returns the quantity in a node, or 0 if the node is NULL or has none. */
-int64_t plan_items_quantity(const struct yaml_node *node, enum quantity_kind kind);
 /* Sets `sketch->injected` to the number of added items, without those that undo a fault. Injected items
  * have to be the last of the timeline, so it sets 0 if the user has put an item after them. */
 void plan_items_mark(struct sketch *sketch);

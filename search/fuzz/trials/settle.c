@@ -30,24 +30,15 @@
 /* Servers are steady when nothing has changed for this long. */
 #define STEADY_NS (10 * SIM_S)
 
-static bool holds_disk_requests(const struct world_machine *node)
-{
-    return node->vm_host.disks.first != NULL || node->vm_host.disks.taken != NULL;
-}
-
-static bool holds_migration_resources(const struct world_machine *node)
-{
-    return rt_streams_open_on(node->side, MIGRATION_PORT) > 1 || world_pages_held(node) > 0 ||
-           (node->migration != NULL && migration_service_active(node->migration) > 0);
-}
-
 /* Returns whether any node holds a guest's request or resources of a migration, which the oracle
  * `leaks` would count. */
 static bool is_any_node_busy(const struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
         const struct world_machine *node = &world->nodes[i];
-        if (holds_disk_requests(node) || holds_migration_resources(node)) {
+        if (node->vm_host.disks.first != NULL || node->vm_host.disks.taken != NULL ||
+            rt_streams_open_on(node->side, MIGRATION_PORT) > 1 || world_pages_held(node) > 0 ||
+            (node->migration != NULL && migration_service_active(node->migration) > 0)) {
             return true;
         }
     }
@@ -60,14 +51,9 @@ sim_time settle_last_disruption(const struct judge *judge)
     sim_time last = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const char *how = NULL;
-        sim_time start = judge_action_start(judge, i);
-        sim_time end = judge_action_end(judge, i, &how);
-        if (start != SIM_NEVER) {
-            last = max_i64(last, start);
-        }
-        if (end != SIM_NEVER) {
-            last = max_i64(last, end);
-        }
+        const sim_time start = judge_action_start(judge, i), end = judge_action_end(judge, i, &how);
+        last = max_i64(last, start != SIM_NEVER ? start : 0);
+        last = max_i64(last, end != SIM_NEVER ? end : 0);
     }
     return last;
 }

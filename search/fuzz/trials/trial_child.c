@@ -610,9 +610,7 @@ static struct plan copy_given_plan(struct sketch *sketch, const char *text)
     sketch_from_text(&given, text, 0);
     for (const struct yaml_node *item = yaml_tree_get(given.root, "timeline")->first_child;
          item != NULL; item = item->next) {
-        if (!sketch_is_undo(item)) {
-            given.injected++;
-        }
+        given.injected += !sketch_is_undo(item);
     }
     sketch_copy_plan(sketch, &given);
     sketch_close(&given);
