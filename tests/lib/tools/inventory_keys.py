@@ -41,6 +41,8 @@ EXCEPTIONS = {
     r"(?!vInfo)v\w+: (Template|SRM Placeholder)": "it only skips the row of a template, which vInfo has left out",
     r"Get-VM: VMName|vDisk: Disk Path": "the export repeats another column there, which is read",
     r"Get-VM: HardDrives": "Export-Csv writes only the name of a type there, so the disks are a guess",
+    r"hosts: migrations_max": "from Windows Server 2022 on, the limit of the cluster overrides it",
+    r"a guest in pvesh: diskwrite": "it is a rate only together with `uptime`",
 }
 
 
