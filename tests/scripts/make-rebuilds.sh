@@ -185,7 +185,8 @@ for compiler in ./old-gcc ./old-clang ./no-compiler; do
 done
 
 # An embedded file arrives byte for byte, also after a change of which only ccache could lose track.
-mkdir -p report/html
+mkdir -p report/html search/assess
+: >search/assess/assess_html.h
 echo 'extern const char page_css[], empty_js[];' >report/html/report_html.h
 : >report/html/empty.js
 printf '#include "report/html/report_html.h"\n#include <stdio.h>\nint main(void)\n{\n    return printf("%%s%%s", page_css, empty_js) < 0;\n}\n' >cli/main.c
