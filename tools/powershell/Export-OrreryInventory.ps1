@@ -161,7 +161,7 @@ function Read-Cluster($Found) {
         $entry.witness_state = "$($quorum.QuorumResource.State)"
         if ($quorum.QuorumResource.ResourceType.Name -eq 'Physical Disk') { $entry.witness = 'disk' }
         if ($quorum.QuorumResource.ResourceType.Name -eq 'File Share Witness') {
-            $path = $quorum.QuorumResource | Get-ClusterParameter | Where-Object Name -EQ 'SharePath'
+            $path = $quorum.QuorumResource | Get-ClusterParameter | Where-Object { $_.Name -eq 'SharePath' }
             if ($path -and "$($path.Value)" -match '^\\\\([^\\]+)') { $entry.witness_server = $Matches[1] }
         }
     }
