@@ -158,7 +158,7 @@ expect_said 'and got none'
 expect_run 0 '{at: 1234ms, fault: {machine: node1, crash: true, for: 61s}}' db.ready --set vms.db.starts-with-node=true --set 'end={at: 70s}'
 expect_said 'from 1.234 s, not counting its boot'
 ! tr -s ' \n' ' ' <out | grep -q 'not been ready' || fail "a ready service is missed: $(<out)"
-expect_run 0 '{at: 3s, fault: {machine: node1, crash: true, for: 2s}}' 'db.state == running' --set vms.db.starts-with-node=true --set 'end={at: 5010ms}'
+expect_run 4 '{at: 3s, fault: {machine: node1, crash: true, for: 2s}}' 'db.state == running' --set vms.db.starts-with-node=true --set 'end={at: 5010ms}'
 expect_said 'its service store has not been ready since'
 
 expect_run 5 "$(work "$adds, list: list"), $kill" 'w.invented == 0' --set $service.run=once --record once.orr
