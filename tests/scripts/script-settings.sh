@@ -6,8 +6,10 @@
 # Checks that the last output lacks a pattern. It reads the output as one line, because the report wraps its sentences.
 expect_untold() { ! tr -s ' \n' ' ' <out | grep -qE -- "$1" || fail "the report has '$1'"; }
 
+# The script also tries a change of memory that has to be refused.
 expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Settings.ps1" --save saved.yaml \
-    --set 'vms.a1..a2={node: dr1, memory: 16MiB, disks: [{size: 8MiB, as: vhdx}]}' --set 'nodes.dr1.disks=[100GiB, 10GiB]'
+    --set 'vms.a1..a2={node: dr1, memory: 16MiB, disks: [{size: 8MiB, as: vhdx}]}' --set 'nodes.dr1.disks=[100GiB, 10GiB]' \
+    --set 'accept=[failed-order/set-memory2]'
 expect_said 'all steps hold'
 while IFS=: read -r line text; do
     expect_said "Test-Settings.ps1:$line: ${text#* # note: }"
