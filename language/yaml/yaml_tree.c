@@ -7,6 +7,11 @@
 
 #include "sim/assert.h"
 
+/* A file may have YAML_TREE_BYTES_MAX. Its resolved text, which recordings and trials read again, also
+ * has all defaults. That makes it about four times as long, with a node for every ten bytes. */
+#define TEXT_BYTES_MAX        (4 * YAML_TREE_BYTES_MAX)
+#define BYTES_OF_FURTHER_NODE 8
+
 struct anchor {
     const char *name;
     const struct yaml_node *node; /* NULL while it is still open: an alias to it would be endless */
@@ -47,9 +52,12 @@ static void give_up(struct builder *builder, struct source_place place, const ch
 static struct yaml_node *node_new(struct builder *builder, enum yaml_kind kind,
                                   struct source_place place)
 {
-    if (++builder->nodes > YAML_TREE_NODES_MAX) {
+    const size_t most = YAML_TREE_NODES_MAX + (builder->length / BYTES_OF_FURTHER_NODE);
+    if (++builder->nodes > most) {
         give_up(builder, place,
-                "this is larger than a scenario may be (200000 values, aliases expanded)");
+                arena_print(builder->arena,
+                            "this is larger than a scenario may be (%zu values, aliases expanded)",
+                            most));
     }
     struct yaml_node *node = arena_alloc(builder->arena, sizeof(*node));
     node->kind = kind;
@@ -491,8 +499,8 @@ struct yaml_node *yaml_tree_parse(struct arena *arena, struct diagnostics *diagn
                               .text = text,
                               .length = length};
     struct source_place whole = {.source = source};
-    if (length > YAML_TREE_BYTES_MAX) {
-        diagnostics_error(diagnostics, whole, "larger than a scenario may be (4 MiB)");
+    if (length > TEXT_BYTES_MAX) {
+        diagnostics_error(diagnostics, whole, "larger than a scenario may be (16 MiB)");
         return NULL;
     }
     if (count_directives(text, length) > YAML_TREE_DIRECTIVES_MAX) {

@@ -478,7 +478,8 @@ struct applying {
     uint32_t source_offset;
     const struct copied_directory *directories;
     const struct yaml_node *timeline; /* Of the original tree; may be NULL. */
-    uint32_t nodes;
+    uint32_t nodes; /* That `$` has brought in. */
+    bool is_in_value;
     size_t bytes;   /* of texts and keys */
     bool too_large; /* A4: said, and no further copy is made */
 };
@@ -673,7 +674,9 @@ static struct yaml_node *apply_node(struct applying *applying, const struct yaml
     copy->next = NULL;
     copy->child_count = 0;
     copy->place = shifted(applying, from->place);
-    if (++applying->nodes > YAML_TREE_NODES_MAX && !applying->too_large) {
+    const bool was_in_value = applying->is_in_value;
+    applying->is_in_value |= value != NULL;
+    if (applying->is_in_value && ++applying->nodes > YAML_TREE_NODES_MAX && !applying->too_large) {
         applying->too_large = true;
         diagnostics_error(applying->diagnostics, copy->place,
                           "this is larger than a scenario may be once '$' is replaced (%u values)",
@@ -687,6 +690,7 @@ static struct yaml_node *apply_node(struct applying *applying, const struct yaml
         copy->text = "";
         apply_children(applying, from, copy);
     }
+    applying->is_in_value = was_in_value;
     return copy;
 }
 

@@ -13,7 +13,7 @@ repeat() { # COUNT TEXT, in which & is a counter
 
 long=$(repeat 100000 x)
 refuses '64 levels' "name: $(repeat 100000 '[')"
-refuses '200000 values' "name: [$(repeat 300000 a,)]"
+refuses 'values, aliases expanded' "name: [$(repeat 300000 a,)]"
 refuses '(10000)' "vms: {$(repeat 20000 'k&: 1,')}"
 refuses '(1000)' "name: [$(repeat 2000 '\&a& 1,')]"
 refuses '16 MiB' "name: &a $long\nexpect: [$(repeat 10000 '*a,')]"
@@ -35,6 +35,16 @@ expect_exit 2 within 102400 run huge
 expect_said 4MiB
 expect_exit 2 within 102400 test a.yaml --baseline huge
 expect_said 1GiB
+
+# A recording has the scenario with all defaults, which is far larger than its file. It still opens.
+cat >many.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+nodes: {n1: {memory: 1TiB, nics: [lan]}}
+vms: {v1..v4096: {node: n1, memory: 64KiB, running: false, guest: {io: [], writers: [{pages: 4KiB, touch: 1/s}, {pages: 4KiB, touch: 1/s}]}}}
+end: {at: 1ms}
+YAML
+expect_exit 0 "$orrery" run many.yaml --record many.orr
+expect_exit 0 "$orrery" run many.orr
 
 # Raise the memory limit in steps. Each run is either refused or gives the usual result.
 cat >a.yaml <<'YAML'
