@@ -104,7 +104,7 @@ static void describe_findings(struct assessment *a)
 }
 
 /* Runs the events of some kinds, and shows what all events so far have found. Those findings are thrown
- * away, because a weak point may yet claim their harms. */
+ * away, and get no remedy, because a weak point such as a paused host may yet claim their harms. */
 static void preview(struct assessment *a, const char *stage, uint32_t kinds)
 {
     if (!trials_run_kinds(a, stage, kinds)) {
@@ -114,6 +114,9 @@ static void preview(struct assessment *a, const char *stage, uint32_t kinds)
     early.doubts = early.limits = (text_list){};
     LIST_ADD(a->arena, early.doubts, "Not all events have been run yet.");
     describe_findings(&early);
+    for (uint32_t i = 0; i < early.findings.count; i++) {
+        early.findings.items[i]->remedy = NULL;
+    }
     end_stage(&early, "events");
     EACH_EVENT(event, a->base) {
         EACH_HARM(harm, event) {

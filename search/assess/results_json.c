@@ -147,7 +147,10 @@ const char *results_of_plan(const struct assessment *a, const struct assess_even
     if (summary_plan_gaps(a, event) != NULL) {
         returning = SAY(a, "%s, but %s", returning, summary_plan_gaps(a, event));
     }
-    return SAY(a, "If %s, %s%s.%s", event->title, returning, staying,
+    const char *waiting = back.count == 0 ? ""
+                                          : SAY(a, " The times include %s until someone decides.",
+                                                words_time(a, a->base->terms.decision_ns));
+    return SAY(a, "If %s, %s%s.%s%s", event->title, returning, staying, waiting,
                trials_doubt(a, event) != NULL ? " That is not fully known." : "");
 }
 

@@ -44,7 +44,7 @@ grep '"stage": *"events"' out >early.json
 expect_json early.json 'r["verdict"] == "UNKNOWN" and "not run yet" in [each["answer"] for each in r["answers"]]'
 "$orrery" assess lab.yaml "${outside[@]}" --stages --json staged.json >out
 grep '"stage": *"events"' out >early.json
-expect_json early.json 'r["verdict"] == "FAIL" and "not-clustered/lab" in f'
+expect_json early.json 'r["verdict"] == "FAIL" and f["not-clustered/lab"]["remedy"] is None'
 cmp 1.json staged.json || fail 'the provisional stage changes the report'
 grep -q 'Make it an HA resource. \[works' 1.txt || fail "the first report has no remedy: $(<1.txt)"
 ! grep -q 'cured' 1.txt 1.json || fail 'the first report claims a cure'

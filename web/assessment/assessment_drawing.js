@@ -133,7 +133,7 @@ function storesOf(drawing, isHere, clusters) {
     const {arrays, volumes, witnesses} = drawing.layout;
     const chips = (/** @type {Layout["volumes"]} */ some) => some.length > 0 && el("div.volumes",
         ...some.map(({name, label, short_name}) =>
-            partBox(drawing, "span.volume", [name], partName(short_name, label))));
+            partBox(drawing, "span.volume", [name], partName(label === name ? short_name : label, label))));
     const stores = arrays.filter(isHere).map(({name, label, networks}) => ({
         networks,
         box: partBox(drawing, "div.box.store", [name], partName(label),
