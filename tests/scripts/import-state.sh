@@ -130,3 +130,12 @@ END
 expect_exit 0 "$orrery" validate apart.yaml --only state
 expect_said 'ha-manager migrate vm:101 pve2'
 expect_said 'pct unlock 102'
+
+# The free space that was measured holds, although the disks and the state files explain more than
+# what is used, as they do on a deduplicated volume. So no running VM is paused at the start.
+export_of tight.json 'used = sum(d["size_bytes"] if d.get("fixed") else d.get("used_bytes", 0) for vm in e["vms"] for d in vm["disks"])
+e["volumes"][0].update(size_bytes=used * 21 // 20 + 4 * GIB, free_bytes=2 * GIB)
+for vm in e["vms"]: vm["settings"].setdefault("Get-VM", {})["AutomaticStopAction"] = "Save"'
+expect_exit 0 "$orrery" import tight.json -o tight.yaml
+expect_exit 0 "$orrery" check tight.yaml
+! grep -q 'state files' out || fail "the state files have no room: $(<out)"

@@ -267,7 +267,8 @@ struct inventory_volume {
     /* For a datastore: whether only one host reaches it, and whether it has become a volume. */
     bool is_local, is_used;
     int64_t size_bytes, stored_bytes;
-    int64_t saved_bytes; /* the memory of its VMs, which a quick migration saves there */
+    int64_t saved_bytes;      /* the memory of its VMs, which a quick migration saves there */
+    int64_t state_file_bytes; /* The part of that for which Hyper-V keeps files at all times. */
     bool knows_free;
     int64_t free_bytes;
     int64_t real_bytes; /* Its real size if `size_bytes` had to be larger; otherwise 0. */

@@ -283,6 +283,12 @@ static const char *place_of(struct inventory *inventory, struct inventory_vm *vm
     return name;
 }
 
+/* Returns whether the VM has Hyper-V's default of being saved when its host stops. */
+static bool keeps_state_file(const struct inventory_vm *vm)
+{
+    return !vm->host->runs_proxmox && inventory_setting(&vm->part, "stop-action") == NULL;
+}
+
 /* Returns the space that a disk needs. A dynamic disk also needs room for its tables, its log, and a
  * partly filled block. */
 static int64_t space_of(const struct inventory_disk *disk)
@@ -315,6 +321,7 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
         disk->volume->stored_bytes += stored_bytes;
         if (disk_at == 0 && !vm->off) {
             disk->volume->saved_bytes += vm->memory_bytes;
+            disk->volume->state_file_bytes += keeps_state_file(vm) ? vm->memory_bytes : 0;
         }
         if (disk->volume->is_local) {
             inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
@@ -377,9 +384,11 @@ static void complete_volume(struct inventory *inventory, struct inventory_volume
         volume->size_bytes > 0 && volume->size_bytes <= STORE_BYTES_MAX && volume->ceph.size == 0;
     volume->free_bytes =
         min_i64(volume->free_bytes, volume->size_bytes) / INVENTORY_MIB * INVENTORY_MIB;
-    /* Thin disks take their full size here, so the volume needs more to have its free space. */
-    const int64_t roomy_bytes = needed_bytes + volume->free_bytes;
-    if (volume->knows_free && volume->size_bytes < needed_bytes + (volume->free_bytes / 2)) {
+    /* Thin disks take their full size here, and nothing is deduplicated, so the volume may need
+     * more to have its free space. */
+    const int64_t taken_bytes = needed_bytes + volume->state_file_bytes;
+    const int64_t roomy_bytes = taken_bytes + volume->free_bytes;
+    if (volume->knows_free && volume->size_bytes < taken_bytes + (volume->free_bytes / 2)) {
         volume->real_bytes = volume->size_bytes;
         volume->size_bytes = inventory_round_up(roomy_bytes, INVENTORY_GIB);
         inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE,
