@@ -88,8 +88,7 @@ static const struct assess_event *event_with(const struct remedy *remedy,
 {
     if (worst != NULL && remedy != NULL && remedy->variant != NULL) {
         EACH_EVENT(event, remedy->variant) {
-            if (family_is(event->family, worst->family) &&
-                (event->family.kind != EVENT_HALF_OF_HOSTS || event->title == worst->title)) {
+            if (family_is(event->family, worst->family)) {
                 return event;
             }
         }

@@ -207,7 +207,11 @@ static const char *after_words(const struct assessment *a, const struct assess_f
 {
     const struct assess_event *night = night_of(variant, finding);
     if (night != NULL && (!finding->has_harm || finding->effect == EFFECT_BLOCKS)) {
-        return words_patch(a, &night->outcome->head);
+        const struct outcome_head *head = &night->outcome->head;
+        const bool is_held_by_others = finding->has_harm && head->patched < head->hosts &&
+                                       compare(finding, a->base, variant) == REMEDY_CURES;
+        return SAY(a, "%s%s", words_patch(a, head),
+                   is_held_by_others ? ", because other findings still block it" : "");
     }
     if (!finding->has_harm) {
         return NULL;
@@ -303,9 +307,13 @@ static family_list families_to_try(const struct assessment *a, const struct asse
             family_is(event->family, (struct family){event->family.kind, part});
         bool is_tried = has_own_part && (own_kinds & kind) != 0;
         EACH_HARM(harm, event) {
-            is_tried |= (finding->shown_by & kind) != 0 && harm->finding == NULL &&
-                        is_claimable(event, harm) &&
-                        (part.kind != SCENARIO_VM || harm->vm == part.index);
+            /* Any blemish may be what explains a harm without a recorded cause. */
+            const bool is_suspect =
+                (harm->blame.cause == WHY_UNEXPLAINED && finding->blame.cause == WHY_STATE) ||
+                ((finding->shown_by & kind) != 0 &&
+                 (part.kind != SCENARIO_VM || harm->vm == part.index));
+            is_tried |= is_suspect && harm->finding == NULL && event->family.kind < FIRST_PAIR &&
+                        is_claimable(event, harm);
         }
         if (is_tried) {
             family_list_add_once(a->arena, &families, event->family);

@@ -373,10 +373,13 @@ struct assess_event event_half_of_hosts(const struct assessment *a, uint32_t clu
             SAY(a, "%s%s'%s'", machines, i > 0 ? ", " : "", scenario_part_name(scenario, node));
         names = SAY(a, "%s%s%s", names, name_list_separator(i, half), part_shown(scenario, node));
     }
-    return fault_event(
-        a, scenario, (struct family){EVENT_HALF_OF_HOSTS, {SCENARIO_CLUSTER, cluster}},
+    /* Each half is a family, because a remedy can save only the VMs of the other half. */
+    struct assess_event event = fault_event(
+        a, scenario, (struct family){EVENT_HALF_OF_HOSTS, nodes.items[first]},
         half > 3 ? SAY(a, "%u hosts die together", half) : SAY(a, "%s die together", names),
         FIRST_FAULT_NS, SAY(a, "machine: [%s], crash: true", machines));
+    event.part = (struct scenario_part){SCENARIO_CLUSTER, cluster};
+    return event;
 }
 
 struct assess_event event_narrow_drain(const struct assessment *a, uint32_t drained, uint32_t out)

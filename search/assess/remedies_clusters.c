@@ -138,8 +138,66 @@ static void set_second_controller(struct assessment *a, struct remedy *remedy, u
                san < scenario->array_count ? "sans" : "file-servers", scenario->sans[san].name);
 }
 
+/* Returns a network that could carry the cluster's heartbeats too, if only `lone` does, or else NULL.
+ * A network that leads to an array is kept free of them. */
+static const struct scenario_cluster_network *spare_heartbeat_network(
+    const struct scenario *scenario, const struct scenario_cluster *cluster, uint32_t lone)
+{
+    const struct scenario_cluster_network *spare = NULL;
+    bool has_lone = false;
+    for (uint32_t i = 0; i < cluster->network_count; i++) {
+        const struct scenario_cluster_network *each = &cluster->networks[i];
+        bool is_fit = each->role == SCENARIO_ROLE_NONE;
+        if (!is_fit && each->network != lone) {
+            return NULL;
+        }
+        has_lone |= !is_fit;
+        for (uint32_t k = 0; k < scenario->san_count; k++) {
+            is_fit &= !nics_include(&scenario->sans[k].portals, each->network);
+        }
+        for (uint32_t k = 0; k < cluster->nodes.count; k++) {
+            is_fit &=
+                nics_include(&scenario->nodes[cluster->nodes.items[k].index].nics, each->network);
+        }
+        spare = is_fit ? each : spare;
+    }
+    return has_lone ? spare : NULL;
+}
+
+/* A network without VMs that only the heartbeats need can get its spare without new hardware. */
+static void propose_second_heartbeat(struct assessment *a, struct assess_finding *finding)
+{
+    const struct scenario *scenario = a->base->scenario;
+    const uint32_t lone = finding->blame.part.index;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (nics_include(&scenario->vms[i].nics, lone)) {
+            return;
+        }
+    }
+
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &scenario->clusters[i];
+        const struct scenario_cluster_network *spare =
+            spare_heartbeat_network(scenario, cluster, lone);
+        if (spare == NULL) {
+            continue;
+        }
+        const struct scenario_network *network = &scenario->networks[spare->network];
+        const bool has_corosync =
+            product_of_node(scenario, cluster->nodes.items[0].index) == PRODUCT_PROXMOX;
+        struct remedy *remedy = remedy_add(
+            a, finding,
+            has_corosync ? SAY(a, "Add %s to corosync.conf as a second link (ring1_addr).",
+                               network->label.shown)
+                         : SAY(a, "Let the heartbeats of %s also use %s.", cluster->label.shown,
+                               network->label.shown));
+        REMEDY_SET(a, remedy, "clusters.%s.networks.%s.role=cluster", cluster->name, network->name);
+    }
+}
+
 void propose_second_path(struct assessment *a, struct assess_finding *finding)
 {
+    propose_second_heartbeat(a, finding);
     const struct scenario_network *network =
         &a->base->scenario->networks[finding->blame.part.index];
     const bool has_team = network->team.source != NULL && network->team.nics > 1;

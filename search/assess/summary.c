@@ -69,8 +69,10 @@ const char *summary_headline(const struct assessment *a)
 
     const char *stopped = a->signal != 0 ? "The assessment was interrupted. " : "";
     if (first != NULL) {
-        return SAY(a, "%s%s. %u of %u findings %s a person.", stopped, first->title, open,
-                   a->findings.count, open == 1 ? "needs" : "need");
+        const char *rests = summary_guesses(a, first->guesses);
+        return SAY(a, "%s%s%s. %u of %u findings %s a person.", stopped, first->title,
+                   rests != NULL ? SAY(a, " (%s)", rests) : "", open, a->findings.count,
+                   open == 1 ? "needs" : "need");
     }
     if (a->doubts.count > 0 || a->signal != 0) {
         return a->signal != 0 ? "The assessment was interrupted." : a->doubts.items[0];

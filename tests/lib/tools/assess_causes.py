@@ -80,6 +80,8 @@ ROWS = [
     Row(HYPER_V, ["networks.san=1Gbit/s"], "one-path/san", "db and web stop", "cures"),
     Row(HYPER_V, ["networks.san=1Gbit/s", "sans.array.controllers=1"], "one-path/san", "db and web stop", "cures",
         others=("one-controller/array",)),
+    Row(CEPH, [*NO_DISK, "networks.ring=1Gbit/s", *(f"nodes.pve{i}.nics=[lan, ring]" for i in (1, 2, 3)),
+               "clusters.lab.networks={lan: none, ring: cluster}"], "one-path/ring", "db stays down", "cures"),
     Row(HYPER_V, ["sans.array.controllers=1"], "one-controller/array", "db and web stop", "cures"),
     Row(SITES, [SECOND_VM], "no-replica/town", "web stays down", "cures",
         "Enable-VMReplication -ComputerName 'main' -VMName 'web' -ReplicaServerName 'spare'",
