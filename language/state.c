@@ -85,6 +85,13 @@ static const char *named(const struct survey *s, const struct scenario_label *la
     return quoted(s, label_real_name(label));
 }
 
+/* Returns the name by which a host knows a network. Its label may begin with the name of a site. */
+static const char *network_words(const struct scenario_network *network)
+{
+    const char *name = label_real_name(&network->label);
+    return strpbrk(name, "\t\n\r\033") == NULL ? name : network->label.shown;
+}
+
 static const struct scenario_node *host_of(const struct survey *s, const struct scenario_vm *vm)
 {
     return &s->scenario->nodes[vm->node];
@@ -305,7 +312,7 @@ static void add_link(struct survey *s, const struct scenario_node *node,
     const struct scenario_network *network =
         &s->scenario->networks[s->scenario->links[link].network];
     const char *host = node->label.shown;
-    const char *name = down->adapter != NULL ? down->adapter : network->label.shown;
+    const char *name = down->adapter != NULL ? down->adapter : network_words(network);
     struct blemish found = {.kind = BLEMISH_LINK,
                             .part = {SCENARIO_LINK, link},
                             .override = other_links(s, node, down)};
@@ -335,9 +342,10 @@ static void add_link(struct survey *s, const struct scenario_node *node,
                                (long long)down->paths_left, (long long)down->paths_wanted);
     } else if (!down->is_partial && scenario_team_size(&network->team) > 1) {
         found.sentence =
-            WORDS("%s, so its team %s lacks a member", found.brief, network->label.shown);
+            WORDS("%s, so its team %s lacks a member", found.brief, network_words(network));
     }
-    add(s, down->is_partial ? name : "", found);
+    const char *key = down->adapter != NULL ? down->adapter : network->label.shown;
+    add(s, down->is_partial ? key : "", found);
 }
 
 static void find_links(struct survey *s, uint32_t index)
@@ -387,7 +395,7 @@ static void add_switch(struct survey *s, uint32_t index, uint32_t network, const
     const struct scenario_node *node = &scenario->nodes[index];
     const uint32_t stray = runs_proxmox(s, node) ? SIM_NONE : stray_network(scenario, index);
     const char *host = node->label.shown;
-    const char *name = scenario->networks[network].label.shown;
+    const char *name = network_words(&scenario->networks[network]);
     const char *noun = runs_proxmox(s, node) ? "bridge" : "virtual switch";
     const char *nics = "";
     for (uint32_t i = 0; i < node->nics.count; i++) {
@@ -406,7 +414,7 @@ static void add_switch(struct survey *s, uint32_t index, uint32_t network, const
         .mended = WORDS("%s has the %s %s", host, noun, name),
         .remedy = WORDS("Create the %s on the host, under the same name as on the others.", noun)};
     if (stray != SIM_NONE) {
-        const char *other = scenario->networks[stray].label.shown;
+        const char *other = network_words(&scenario->networks[stray]);
         found.remedy = WORDS("Rename the switch %s, which only this host has, if it leads to the "
                              "same network. Otherwise create %s there.",
                              other, name);

@@ -65,6 +65,16 @@ expect_exit 0 "$orrery" run quiet.yaml
 [[ $(grep -c '^ *At the start' out) == 1 ]] || fail 'the report does not give the state once'
 ! grep -E 'start-state|at 0 s' out || fail 'the report has a state as an event'
 
+# A role's disk outside ClusterStorage ties it to its host, also beside a replica. Two hosts may each have a
+# file of the same path. It is a guess unless the drive cannot be a cluster disk.
+export_of local.json 'for host in hosts.values(): host["drives"] = [{"name": "D:", "size_bytes": 900 * GIB, "free_bytes": 600 * GIB}]
+for name, drive in {"erp": "D:", "cad": "d:", "dc": "C:", "files": "S:", "label": r"\\?\Volume{1}"}.items():
+    vms[name]["disks"].append({"path": drive + r"\VMs\data.vhdx", "size_bytes": 7 * GIB})'
+expect_exit 0 "$orrery" import local.json "$firm/south.json" -o local.yaml
+[[ $(grep -c 'size: 7GiB, as: vhdx}' local-imported.yaml) == 5 ]] || fail "a disk on a host's drive is not local"
+[[ $(grep -A2 'not on a cluster disk' local-imported.yaml | grep -oP ' of: \K.*' | sort | xargs) == 'files label' ]] ||
+    fail 'the wrong local disks are guesses'
+
 # A VM that is no role keeps its disk on the volume, and so shares the fate of the array. It runs on
 # after its host has been cut off, and has joined the cluster again.
 export_of outside.json 'vms["files"]["clustered"] = False; vms["files"]["host"] = "HV4"'
@@ -94,13 +104,17 @@ expect_exit 0 "$orrery" run member.yaml
 # Commands have the real names of parts that two sites name alike. Two more blemishes need rules and a share.
 export_of twins.json 'e["clusters"][0].update(witness="share", witness_server="FILES.example.com")
 for name in ("erp", "files"): vms[name].update(host="HV1", rules=[{"kind": "AntiAffinity", "name": "apart"}])
+e["networks"].append({"name": "DMZ"}); vms["dc"]["networks"] = ["DMZ"]
+for name in ("HV1", "HV2", "HV3"): hosts[name]["switches"].append("DMZ")
+hosts["HV2"]["down_links"] = [{"network": "vSwitch", "member": 2, "linked": False}]
 vms["dc"]["checkpoints"] = [{"name": "old", "age_s": 47 * DAY, "size_bytes": GIB}]'
 sed 's/NORTH/WEST/g; s/"id": "/"id": "0/g' twins.json >west.json
 expect_exit 0 "$orrery" import twins.json west.json -o twins.yaml
 expect_exit 0 "$orrery" validate twins.yaml --only state --json twins-checks.json
 expect_said 'dc (WEST) has a checkpoint'
-[[ $(blemishes twins-checks.json kind | uniq -c | xargs) == '2 redirected 2 checkpoint 2 excluded-disk 2 inner-witness 2 same-host' ]] || fail 'the twins have other blemishes'
+[[ $(blemishes twins-checks.json kind | uniq -c | xargs) == '2 down-link 2 missing-switch 2 redirected 2 checkpoint 2 excluded-disk 2 inner-witness 2 same-host' ]] || fail 'the twins have other blemishes'
 ! grep -E "'[^' ]+ \(WEST\)'|'WEST-" out || fail 'a command has a name that the import has made up'
+! grep -E '(virtual switch|team|cable) WEST-' twins-checks.json || fail 'a network has a made-up name'
 mapfile -t overrides < <(blemishes twins-checks.json override | sed 's/^/--set\n/')
 expect_exit 0 "$orrery" validate twins.yaml --only state --json mended.json "${overrides[@]}"
 [[ -z $(blemishes mended.json key) ]] || fail 'an override of the twins leaves its blemish'

@@ -65,7 +65,8 @@ printf '%s\r\n' 'auto lo' 'iface bond0 inet manual' " bond-slaves eno1 \\" '  en
     'iface vmbr0.7 inet static' ' address 192.0.2.65/26' 'iface eno3 inet static' ' address 192.0.2.129/26' ' mtu 9000' \
     'iface vlan9 inet6 static' ' address 2001:db8::1/64' ' vlan-raw-device eno3' >interfaces.txt
 import 0 interfaces.txt
-has site-imported.yaml 'team: {nics: 2, balance: failover}' 'nics: [vmbr0, corosync1]' 'portals: [vmbr0]' 'mtu: 9000B' 'migration-networks: [corosync1]'
+has site-imported.yaml 'team: {nics: 2, balance: failover}' 'switches: 2' 'its team is on two switches' \
+    'nics: [vmbr0, corosync1]' 'portals: [vmbr0]' 'mtu: 9000B' 'migration-networks: [corosync1]'
 put nodes/a/interfaces 'iface vmbr0 inet manual' 'ovs_ports mgmt eno1' 'iface mgmt inet static' 'address 192.0.2.1/24'
 import 0
 has site-imported.yaml 'portals: [vmbr0]' 'migration-networks: [vmbr0]'
@@ -74,7 +75,7 @@ has site-imported.yaml 'portals: [vmbr0]' 'migration-networks: [vmbr0]'
 put nodes/a/interfaces 'iface vmbr0 inet static' 'netmask 25' 'address 192.0.2.2' 'ovs_ports bond0' 'iface bond0 inet manual' 'ovs_bonds eno1 eno2' \
     'ovs_options lacp=active bond_mode=balance-tcp' 'iface eno3 inet static' 'address 192.0.2.129/26' 'iface eno4 inet static' 'address 192.0.2.129/26'
 import 0
-has site-imported.yaml 'portals: [vmbr0]' 'balance: connections' 'a full mesh'
+has site-imported.yaml 'portals: [vmbr0]' 'balance: connections' 'lead to one switch' 'a full mesh'
 
 # A VXLAN tunnel lies on its device, or on the subnet of its ends. Another port may be a tunnel too.
 for tunnel in 'vxlan-physdev eno1' 'vxlan-local-tunnelip 192.0.2.1' 'vxlan_remoteip 192.0.2.2' 'vxlan-id 1'; do

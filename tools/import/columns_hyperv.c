@@ -85,7 +85,7 @@ static const struct column_rule memory[] = {
 };
 
 static const struct column_rule drive[] = {
-    EXPORTED("Path", "`place`; a file that several VMs have counts once, and a UNC path on a host of a cluster is a share"),
+    EXPORTED("Path", "`place`; a file that several VMs have counts once, a UNC path on a host of a cluster is a share, and any other path outside ClusterStorage is a disk of the host"),
     EXPORTED("ControllerType", "`bus`"),
     MARKED_KEY(TOPIC_DEVICES, "DiskNumber", "", "migration", "the pass-through disk is a file here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "SupportPersistentReservations", "False", "no VMs share a disk here"),

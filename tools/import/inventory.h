@@ -454,6 +454,9 @@ bool inventory_has_setting(const struct inventory_part *part, const char *key);
 void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, const char *kind,
                         const char *name);
 
+/* Puts the team of a network on two switches, as a guess. */
+void inventory_guess_two_switches(struct inventory *inventory, struct inventory_network *network);
+
 /* Takes the time of an export, such as "2027-02-02 10:00", if it is the oldest so far. */
 void inventory_date(struct inventory *inventory, const char *time);
 bool inventory_lists(struct inventory_list list, const void *item);

@@ -228,6 +228,8 @@ void inventory_name_parts(struct inventory *inventory)
             name_part(&names, &volume->part, scope, "volume", title);
             if (volume->title != NULL) {
                 keep_real_name(&volume->part, title);
+            } else if (volume->ceph.name != NULL) { /* Ceph's commands name the pool. */
+                keep_real_name(&volume->part, volume->ceph.name);
             }
         }
         INVENTORY_EACH(volume, share, cluster->shares) {

@@ -148,6 +148,13 @@ static void add_storage_networks(struct inventory *inventory, enum inventory_bus
     inventory->site->guesses_paths = true;
 }
 
+void inventory_guess_two_switches(struct inventory *inventory, struct inventory_network *network)
+{
+    inventory_set(inventory, &network->part, "switches", "2");
+    inventory_note_key(inventory, &network->part, TOPIC_TEAMS, "switches",
+                       "its team is on two switches");
+}
+
 /* Gives a network with several NICs in each host its team, on two switches. */
 static void complete_team(struct inventory *inventory, struct inventory_network *network)
 {
@@ -160,8 +167,7 @@ static void complete_team(struct inventory *inventory, struct inventory_network 
     if (network->nic_count > 1) {
         inventory_set(inventory, part, "team",
                       arena_print(&inventory->arena, "%" PRId64, network->nic_count));
-        inventory_set(inventory, part, "switches", "2");
-        inventory_note_key(inventory, part, TOPIC_TEAMS, "switches", "its team is on two switches");
+        inventory_guess_two_switches(inventory, network);
     }
 }
 

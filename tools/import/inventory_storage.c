@@ -2,6 +2,7 @@
 #include "tools/import/inventory.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 #include <strings.h>
@@ -94,6 +95,14 @@ static void guess_data(struct inventory *inventory, struct inventory_vm *vm)
     }
 }
 
+/* Returns whether a path of Windows lies outside ClusterStorage, on a drive that one host has mounted. */
+static bool is_on_host_drive(const char *path)
+{
+    const int flags = FNM_NOESCAPE | FNM_CASEFOLD | FNM_EXTMATCH;
+    return path != NULL && fnmatch("@([a-z]:\\|\\\\[?]\\Volume{)*", path, flags) == 0 &&
+           fnmatch("?:\\ClusterStorage*", path, flags) != 0;
+}
+
 /* Returns a key that is equal for all VMs that use the same disk file, or NULL if the disk is
  * not a listed VMDK or VHD file. */
 static const char *identity_of(struct inventory *inventory, const struct inventory_vm *vm,
@@ -103,8 +112,9 @@ static const char *identity_of(struct inventory *inventory, const struct invento
     if (ending == NULL || (strcasecmp(ending, ".vmdk") != 0 && strcasestr(ending, "vhd") == NULL)) {
         return NULL;
     }
-    const bool is_shared = vm->clustered || (vm->host->cluster != NULL &&
-                                             inventory_volume_in(inventory, disk->path) != NULL);
+    const bool is_shared = vm->clustered ? !is_on_host_drive(disk->path)
+                                         : vm->host->cluster != NULL &&
+                                               inventory_volume_in(inventory, disk->path) != NULL;
     const struct inventory_part *home = is_shared ? &vm->host->cluster->part : &vm->host->part;
     char *identity = arena_print(&inventory->arena, "%s/%s/%s/%" PRId64 "/%s",
                                  home->site->file != NULL ? home->site->file : "",
@@ -167,7 +177,7 @@ const char *inventory_volume_in(struct inventory *inventory, const char *path)
 /* Returns the server and share at the start of a UNC path, or NULL for another path. */
 static const char *share_in(struct inventory *inventory, const char *path)
 {
-    if (path == NULL || strncmp(path, "\\\\", 2) != 0) {
+    if (path == NULL || strncmp(path, "\\\\", 2) != 0 || is_on_host_drive(path)) {
         return NULL;
     }
     size_t length = 2 + strcspn(path + 2, "\\");
@@ -252,11 +262,24 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     return volume;
 }
 
+/* Returns whether the drive of a path is known to be no cluster disk. Only its owner has a cluster
+ * disk, so that holds for the drive of Windows, and for a letter that several hosts list. */
+static bool is_no_cluster_disk(const struct inventory_cluster *cluster, const char *path)
+{
+    uint32_t count = 0;
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        INVENTORY_EACH(store, store, host->stores) {
+            count += strncasecmp(path, store->name, strlen("C:")) == 0;
+        }
+    }
+    return count > 1 || strncasecmp(path, "C:", strlen("C:")) == 0;
+}
+
 /* Returns the name of the volume or share on which to place a disk, or NULL for a disk of the VM's host.
  * Adds a note if that differs from what the disk's path says. */
-static const char *place_of(struct inventory *inventory, struct inventory_vm *vm,
-                            const struct inventory_disk *disk)
+static const char *place_of(struct inventory *inventory, struct inventory_vm *vm, uint32_t position)
 {
+    const struct inventory_disk *disk = vm->disks.items[position];
     const char *share = share_in(inventory, disk->path);
     const char *name = share != NULL ? share : inventory_volume_in(inventory, disk->path);
     if (disk->is_raw) {
@@ -272,6 +295,16 @@ static const char *place_of(struct inventory *inventory, struct inventory_vm *vm
         } else if (name != NULL) {
             inventory_note(inventory, &vm->part, TOPIC_DISK_PLACE, "%s is a disk of its host",
                            name);
+        }
+        return NULL;
+    }
+    if (vm->clustered && is_on_host_drive(disk->path)) {
+        if (!vm->lists_disks || !is_no_cluster_disk(vm->host->cluster, disk->path)) {
+            inventory_note_key(
+                inventory, &vm->part, TOPIC_DISK_PLACE,
+                arena_print(&inventory->arena, "disks.%u.place", position),
+                "%.200s is on its host's own drive, and not on a cluster disk that moves with it",
+                disk->path);
         }
         return NULL;
     }
@@ -303,7 +336,7 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
 {
     INVENTORY_EACH(disk, disk, vm->disks) {
         int64_t stored_bytes = space_of(disk);
-        const char *name = disk->is_local ? NULL : place_of(inventory, vm, disk);
+        const char *name = disk->is_local ? NULL : place_of(inventory, vm, disk_at);
         if (vm->replica_host != NULL) {
             /* This includes the replica's journal. */
             vm->replica_host->stored_bytes +=

@@ -95,7 +95,7 @@ struct inventory_text {
 /* Returns the array of resources in a JSON document, or NULL if pvesh did not write it. */
 json_t *proxmox_resources_in(json_t *document);
 /* Keeps a document if it has the state of replication jobs or of a QDevice, and returns whether it
- * has. An empty list is that of a node without jobs. */
+ * has. It also takes any empty list, which says nothing. */
 bool proxmox_state_keep(json_t *document, struct proxmox_sources *sources);
 /* Returns whether a text is a copy of /etc/network/interfaces. */
 bool proxmox_is_interfaces(const char *text);

@@ -47,9 +47,6 @@ static enum proxmox_ceph_kind kind_of(const json_t *json)
         (json_object_get(json, "nodes") != NULL && json_object_get(json, "stray") != NULL)) {
         return PROXMOX_CEPH_OSDS;
     }
-    if (json_is_array(json) && first == NULL) {
-        return PROXMOX_CEPH_DATABASE; /* Only this output can be empty. */
-    }
     if (json_object_get(first, "rule_name") != NULL) {
         return PROXMOX_CEPH_RULES;
     }

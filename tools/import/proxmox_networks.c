@@ -333,8 +333,14 @@ static void describe_bond(struct inventory *inventory, const struct inventory_in
                   arena_print(&inventory->arena, "{nics: %u, balance: %s}",
                               bond->ports.count < TEAM_MAX ? bond->ports.count : TEAM_MAX,
                               balance));
-    inventory_note(inventory, part, TOPIC_NETWORK_LAYOUT,
-                   "all NICs of its bond lead to one switch");
+    /* The other modes want one peer: Linux's bonding.rst, 11.2.1, "HA Bonding Mode Selection for
+     * Multiple Switch Topology". */
+    if (has_standby) {
+        inventory_guess_two_switches(inventory, bond->network);
+    } else {
+        inventory_note(inventory, part, TOPIC_NETWORK_LAYOUT,
+                       "all NICs of its bond lead to one switch");
+    }
     if (bond->bond_mode != NULL &&
         !matches(bond->bond_mode, "@([0-6]|active-backup|broadcast|802.3ad|lacp-*|"
                                   "balance-@(rr|xor|tlb|alb|slb|tcp))")) {
