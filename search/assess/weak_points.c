@@ -2,12 +2,15 @@
 
 #include "base/calendar.h"
 #include "base/report_text.h"
+#include "base/shell_word.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/part_labels.h"
+#include "language/scenario_assumptions.h"
 #include "language/state.h"
 #include "language/storage/backup_jobs.h"
 #include "language/vms/scenario_vms.h"
+#include "search/assess/commands.h"
 #include "search/assess/events.h"
 #include "search/assess/findings.h"
 #include "search/assess/remedies.h"
@@ -17,6 +20,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 #include <zlib.h>
 
 #define DAY_MINUTES (24 * 60)
@@ -97,25 +101,30 @@ static void add_other_check(struct assessment *a, const struct check_result_of *
     /* Two findings of one check differ in their remedies, whereas their figures drift. */
     const uLong sum =
         crc32(0, (const Bytef *)checked->remedy, (uInt)strcspn(checked->remedy, "0123456789"));
-    struct assess_finding *finding = findings_add(
-        a, (struct blame){WHY_CHECK, cluster},
-        SAY(a, "%s/%s%s%04lx", checked->check, checked->cluster != NULL ? checked->cluster : "",
-            checked->cluster != NULL ? "/" : "", sum & 0xFFFF));
+    const bool has_one_copy = checked->kind == FINDING_ONE_COPY;
+    struct assess_finding *finding =
+        findings_add(a, (struct blame){WHY_CHECK, cluster},
+                     has_one_copy ? SAY(a, "one-copy/%s", checked->parts.items[0])
+                                  : SAY(a, "%s/%s%s%04lx", checked->check,
+                                        checked->cluster != NULL ? checked->cluster : "",
+                                        checked->cluster != NULL ? "/" : "", sum & 0xFFFF));
     finding->statement = SAY(a, "%.*s", (int)strlen(checked->sentence) - 1, checked->sentence);
-    finding->needs_person = checked->is_failure;
+    finding->needs_person = checked->is_failure || has_one_copy;
     (void)remedy_add(a, finding, checked->remedy);
 }
 
 static void add_check(struct assessment *a, const struct check_result_of *checked)
 {
-    static const enum assess_cause causes[] = {[FINDING_OLDER_PROCESSOR] = WHY_PROCESSOR,
+    static const enum assess_cause causes[] = {[FINDING_OTHER] = WHY_CHECK,
+                                               [FINDING_OLDER_PROCESSOR] = WHY_PROCESSOR,
                                                [FINDING_MIGRATION_NETWORK] = WHY_MIGRATION_NETWORK,
-                                               [FINDING_NO_REBUILD] = WHY_NO_REBUILD};
+                                               [FINDING_NO_REBUILD] = WHY_NO_REBUILD,
+                                               [FINDING_ONE_COPY] = WHY_CHECK};
     const struct scenario *scenario = a->base->scenario;
     const struct blame blame = {causes[checked->kind],
                                 checked->cluster != NULL ? scenario_find(scenario, checked->cluster)
                                                          : (struct scenario_part){}};
-    if (checked->kind == FINDING_OTHER) {
+    if (blame.cause == WHY_CHECK) {
         add_other_check(a, checked, blame.part);
         return;
     }
@@ -214,6 +223,187 @@ static void add_suspicions(struct assessment *a, uint32_t index)
     }
 }
 
+/* ---- guests without a backup ---- */
+
+/* A job that names a node passes over the guests of all others. */
+static bool is_backed_up(const struct scenario *scenario, uint32_t cluster, uint32_t vm)
+{
+    for (uint32_t i = 0; i < scenario->clusters[cluster].backup_job_count; i++) {
+        const struct scenario_backup_job *job = &scenario->clusters[cluster].backup_jobs[i];
+        const bool runs_there = job->node == SIM_NONE || job->node == scenario->vms[vm].node;
+        for (uint32_t k = 0; k < job->vms.count && runs_there; k++) {
+            if (job->vms.items[k] == vm) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Adds a finding for the running guests that no job takes, either those with a replica or the others.
+ * A cluster without any job is most likely backed up by other means. */
+static void add_unsaved(struct assessment *a, uint32_t cluster, bool with_replica)
+{
+    const struct scenario *scenario = a->base->scenario;
+    const struct scenario_part part = {SCENARIO_CLUSTER, cluster};
+    index_list vms = {};
+    const char *ids = "";
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if (scenario->clusters[cluster].backup_job_count > 0 && vm->running &&
+            scenario->nodes[vm->node].cluster == cluster &&
+            (vm->replica.site_count > 0) == with_replica && !is_backed_up(scenario, cluster, i)) {
+            ids = SAY(a, "%s%s%s", ids, vms.count > 0 ? "," : "", command_guest(a, i).id);
+            LIST_ADD(a->arena, vms, i);
+        }
+    }
+    if (vms.count == 0) {
+        return;
+    }
+
+    struct assess_finding *finding =
+        findings_add(a, (struct blame){WHY_CHECK, part},
+                     SAY(a, "%s/%s", with_replica ? "only-replica" : "no-backup",
+                         scenario->clusters[cluster].name));
+    finding->vms = vms;
+    finding->brief = SAY(
+        a, "%s %s in no backup job%s", words_vms(a, vms), remedy_pronoun(finding, "is", "are"),
+        assumption_holds_for(scenario, "backup-jobs", part) ? " that the import could read" : "");
+    finding->statement = with_replica
+                             ? "A replica also takes over each deletion and each damaged file"
+                             : "A guest with neither a backup nor a replica is lost with its disks";
+    /* A scenario that was written by hand may have a job only for the sake of its locks. */
+    finding->needs_person = !with_replica && state_is_imported(scenario);
+
+    struct remedy *remedy = remedy_add(
+        a, finding,
+        SAY(a, "Add %s to a backup job, unless other software backs %s up.",
+            remedy_pronoun(finding, "it", "them"), remedy_pronoun(finding, "it", "them")));
+    REMEDY_COMMAND(a, remedy,
+                   "pvesh create /cluster/backup --vmid %s --storage STORAGE --schedule %s", ids,
+                   command_word(a, busiest_job(&scenario->clusters[cluster])->schedule_text));
+}
+
+/* ---- VMs whose names suggest that they stand in for one another ---- */
+
+/* A name such as "dns2.example.org" has the stem "dns" and the rest ".example.org". */
+struct numbered_name {
+    const char *stem, *rest; /* Both are NULL for a name without a number. */
+};
+
+static struct numbered_name numbered_name_of(const struct assessment *a, uint32_t vm)
+{
+    const char *name = label_real_name(&a->base->scenario->vms[vm].label);
+    const size_t end = strcspn(name, ".");
+    size_t length = end;
+    while (length > 0 && isdigit((unsigned char)name[length - 1])) {
+        length--;
+    }
+    return length > 0 && length < end
+               ? (struct numbered_name){arena_copy(a->arena, name, length), name + end}
+               : (struct numbered_name){};
+}
+
+/* Returns whether the cluster places the VM, and no rule says beside which VMs. */
+static bool is_placed_freely(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_vm *vm = &scenario->vms[index];
+    return vm->cluster != SIM_NONE && scenario->clusters[vm->cluster].nodes.count > 1 &&
+           vm->ha.state != SCENARIO_HA_IGNORED && !vm->ha.has_rival && !vm->ha.has_partner &&
+           vm->failover.anti_affinity == NULL && vm->failover.affinity == NULL &&
+           !assumption_holds_for(scenario, "vm-host", (struct scenario_part){SCENARIO_VM, index});
+}
+
+/* Returns the running VMs that are named like `first`, if that is the first of them, and all of them
+ * share its host without a rule. Otherwise the list is empty. */
+static index_list crowded_series(const struct assessment *a, const struct numbered_name *names,
+                                 uint32_t first)
+{
+    const struct scenario *scenario = a->base->scenario;
+    index_list series = {};
+    for (uint32_t i = 0; i < scenario->vm_count && names[first].stem != NULL; i++) {
+        if (names[i].stem == NULL || strcasecmp(names[i].stem, names[first].stem) != 0 ||
+            strcasecmp(names[i].rest, names[first].rest) != 0) {
+            continue;
+        }
+        if (i < first || scenario->vms[i].node != scenario->vms[first].node ||
+            !is_placed_freely(scenario, i)) {
+            return (index_list){};
+        }
+        LIST_ADD(a->arena, series, i);
+    }
+    return series.count > 1 ? series : (index_list){};
+}
+
+static void add_rule_commands(struct assessment *a, struct remedy *remedy, index_list series,
+                              const char *stem)
+{
+    const struct scenario *scenario = a->base->scenario;
+    const struct scenario_vm *first = &scenario->vms[series.items[0]];
+    const enum product product = product_of_node(scenario, first->node);
+    for (uint32_t i = 0; i < series.count && product == PRODUCT_HYPER_V; i++) {
+        REMEDY_COMMAND(a, remedy,
+                       "(Get-ClusterGroup -Cluster %s -Name %s).AntiAffinityClassNames = %s",
+                       command_name(a, (struct scenario_part){SCENARIO_CLUSTER, first->cluster}),
+                       command_name(a, (struct scenario_part){SCENARIO_VM, series.items[i]}),
+                       shell_word_powershell(a->arena, stem));
+    }
+    if (product != PRODUCT_PROXMOX) {
+        return;
+    }
+
+    /* Such a rule is strict, so its guests can only fail over while a node has none of them. */
+    const uint32_t nodes = scenario->clusters[first->cluster].nodes.count;
+    const char *sids = command_guest(a, series.items[0]).sid;
+    for (uint32_t i = 1; i < min_u32(series.count, max_u32(nodes - 1, 2)); i++) {
+        sids = SAY(a, "%s,%s", sids, command_guest(a, series.items[i]).sid);
+    }
+    if (nodes == 2) {
+        REMEDY_COMMAND(a, remedy,
+                       "# With two nodes, this keeps a guest down while its node is away.");
+    }
+    REMEDY_COMMAND(
+        a, remedy,
+        "ha-manager rules add resource-affinity apart-%s --affinity negative --resources %s",
+        command_guest(a, series.items[0]).id, sids);
+}
+
+static void add_crowded_series(struct assessment *a)
+{
+    const struct scenario *scenario = a->base->scenario;
+    struct numbered_name *names = arena_alloc(a->arena, scenario->vm_count * sizeof *names);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        names[i] = scenario->vms[i].running ? numbered_name_of(a, i) : (struct numbered_name){};
+    }
+
+    struct assess_finding *finding = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const index_list series = crowded_series(a, names, i);
+        if (series.count == 0) {
+            continue;
+        }
+        if (count++ == 0) {
+            finding = findings_add(a, (struct blame){.cause = WHY_CHECK}, "like-names");
+            finding->brief =
+                SAY(a, "%s have like names, and run on the same host", words_vms(a, series));
+            finding->statement = "Only their names suggest that they stand in for one another";
+            (void)remedy_add(a, finding,
+                             "If they do, keep them apart with a rule, and see that they move to "
+                             "different hosts.");
+        }
+        for (uint32_t k = 0; k < series.count; k++) {
+            LIST_ADD(a->arena, finding->vms, series.items[k]);
+        }
+        add_rule_commands(a, &finding->remedies.items[0], series, names[i].stem);
+    }
+    if (count > 1) {
+        char groups[REPORT_FIGURE_BYTES];
+        finding->brief = SAY(a, "%s, as %s %s", finding->brief, count == 2 ? "does" : "do",
+                             report_plural(count - 1, "other group", "other groups", groups));
+    }
+}
+
 /* ---- today's state ---- */
 
 #define ROUTINE (EVENTS_OF(EVENT_NOTHING) | EVENTS_OF(EVENT_PATCH) | EVENTS_OF(EVENT_HOST))
@@ -277,7 +467,10 @@ void weak_points_add(struct assessment *a)
     }
     for (uint32_t i = 0; i < a->base->scenario->cluster_count; i++) {
         add_suspicions(a, i);
+        add_unsaved(a, i, false);
+        add_unsaved(a, i, true);
     }
+    add_crowded_series(a);
 }
 
 /* ---- what the pairs have shown ---- */

@@ -1,11 +1,14 @@
 /* search/validate/check_ceph.c - which losses block the disks on Ceph, and whether it can recover. */
 #include "search/validate/check_ceph.h"
 
+#include "base/shell_word.h"
 #include "checks/spare/spare.h"
 #include "cluster/pool/ceph.h"
 #include "cluster/pool/pool_layout.h"
 #include "language/hosts/scenario_networks.h"
+#include "language/part_labels.h"
 #include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 
@@ -13,6 +16,18 @@
 
 #define NEARFULL_PERCENT 85 /* Ceph's default nearfull_ratio */
 #define BACKFILLFULL_PERCENT 90 /* Ceph's default backfillfull_ratio */
+
+/* Returns the command that lets the volume's pool keep at least three copies, and demand two. */
+static const char *sizes_command(struct validator *v, const struct pool_mirror *mirror)
+{
+    const struct scenario_volume *volume =
+        v->scenario->volumes[v->scenario->clusters[v->cluster].first_volume + mirror->volume];
+    const bool has_name = volume->label.known_as != NULL || volume->label.text != NULL;
+    char word[SHELL_WORD_BYTES];
+    return WORDS(v, "pveceph pool set %s --size %u --min_size 2",
+                 shell_word(has_name ? label_real_name(&volume->label) : volume->given, word),
+                 max_u32(mirror->copies, 3));
+}
 
 /* Checks how many hosts a volume can lose before it has fewer copies than its `min-size`. */
 static void check_sizes(struct validator *v, const struct pool_mirror *mirror, uint32_t hosts)
@@ -25,8 +40,8 @@ static void check_sizes(struct validator *v, const struct pool_mirror *mirror, u
                    .steps = "would block whenever a host with OSDs is down: its min_size demands "
                             "all copies"),
             ADVICE(v, "Keep one copy more than `min-size`.",
-                   .steps = "Keep one copy more than the pool's min_size: pveceph pool set POOL "
-                            "--size 3 --min_size 2"));
+                   .steps = WORDS(v, "Keep more copies than the pool's min_size: %s",
+                                  sizes_command(v, mirror))));
     } else if (mirror->min_size + 1 == mirror->copies) {
         add_finding(v, CHECK_WARNING, mirror->name,
                     "would block if a host crashes while another reboots",
@@ -36,8 +51,9 @@ static void check_sizes(struct validator *v, const struct pool_mirror *mirror, u
         add_finding(v, CHECK_WARNING, mirror->name,
                     "may acknowledge a write that only one OSD has, and lose it with that OSD",
                     ADVICE(v, "Use `mirror: 3` and `min-size: 2`.",
-                           .steps = "Keep three copies, and demand two: pveceph pool set POOL "
-                                    "--size 3 --min_size 2"));
+                           .steps = WORDS(v, "Keep at least three copies, and demand two: %s",
+                                          sizes_command(v, mirror))))
+            ->kind = FINDING_ONE_COPY;
     }
     if (hosts == mirror->copies) {
         add_finding(v, CHECK_WARNING, mirror->name,

@@ -44,12 +44,13 @@ struct finding_part {
     const char *name;
 };
 
-/* The problems for which search/assess knows a remedy that it can run. */
+/* The problems that search/assess ranks, or for which it knows a remedy that it can run. */
 enum finding_kind {
     FINDING_OTHER,
     FINDING_OLDER_PROCESSOR,   /* The parts are VMs that some node cannot take by a migration. */
     FINDING_MIGRATION_NETWORK, /* Migrations take a much slower network than `instead`. */
-    FINDING_NO_REBUILD         /* The parts are drives whose data would find no room. */
+    FINDING_NO_REBUILD,        /* The parts are drives whose data would find no room. */
+    FINDING_ONE_COPY           /* The part is a volume that accepts writes with a single copy. */
 };
 
 /* A problem that a check has found. The names in `parts`, followed by `problem`, form a

@@ -72,6 +72,9 @@ lone_hosts() { # HOST:VM,VM...
         tr , '\n' <<<"${each#*:}" | sed "s/.*/  &: {node: ${each%:*}, memory: 4MiB}/"
     done
 }
+lone_hosts same:dc1,dc2 >series.yaml
+expect_exit 1 "$orrery" assess series.yaml --quick
+expect_said '1 of 1 findings'
 lone_hosts same:a grows:b shrinks:c,d goes:e >old.yaml
 lone_hosts same:a grows:b,c shrinks:d comes:e >new.yaml
 accept=(--accept lone-host/same --accept lone-host/grows --accept 1 --accept lone-host/goes)

@@ -36,12 +36,14 @@ has 'monitors: [pve01, pve03, pve05]' '{size: 2981GiB, model: nvme}' pve05/disk4
 
 edited 0 pools.json 's/"size": 3, "min_size": 2/"size": 2, "min_size": 1/'
 has 'mirror: 2, min-size: 1'
+expect_exit 0 "$orrery" validate site.yaml --only storage.pool
+tr -s ' \n' ' ' <out | grep -q 'pveceph pool set ceph-vm --size 3' || fail 'the command does not name the pool'
 edited 0 pools.json 's/"replicated"/"erasure"/'
 has 'its type is rbd'
 edited 0 pools.json 's/"replicated"/3/'
 has 'its type is rbd'
-echo '[]' >empty.json
-import 0 empty.json
+echo '[]' | tee empty.json >empty-too.json
+import 0 empty.json empty-too.json config.json
 : >empty.json
 import 2 empty.json
 expect_said 'empty.json:1: it is empty'

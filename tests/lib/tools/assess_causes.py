@@ -17,6 +17,8 @@ NO_DISK = [*NO_POOL, "vms.db.disks=[]"]
 JOB = [*NO_POOL, "vms.db.disks=[32MiB]", "vms.db.replica={to: pve3, every: 1min, first-copy: done}", "vms.db.ha.max-relocate=0"]
 REPLICA = ["nodes.far={memory: 8GiB, nics: [lan], disks: [20GiB]}", "vms.db.replica={to: far, every: 5min, first-copy: done}",
            "vms.db.guest.ledgers=[{every: 10s}]"]
+OTHER_JOB = ["exported='2027-03-01 10:00'", "vms.web={cluster: lab, node: pve2, memory: 4MiB}",
+             "clusters.lab.backup-jobs=[{schedule: '22:00', vms: [web], time-per-vm: 1s}]"]
 SECOND_VM = "vms.web={node: main, memory: 64MiB, disks: [1GiB]}"
 PLACEHOLDERS = {"FAST-NETWORK": "fast", r"SERVER\SHARE": r"vote\witness"}
 # The findings that need a person in each cluster without a blemish.
@@ -110,6 +112,17 @@ ROWS = [
     Row(CEPH, [*NO_DISK, "clusters.lab.reboot=2min", "vms.web={cluster: lab, node: pve2, memory: 4MiB}",
                "clusters.lab.backup-jobs=[{schedule: '22:00', vms: [db, web], time-per-vm: 5min}]"],
         "backup-lock/lab", "the backup of 22:00", "cures", needs_person=False),
+    Row(CEPH, [*NO_DISK, *OTHER_JOB], "no-backup/lab", "db is in no backup job", "not-run", "/cluster/backup --vmid 100 "),
+    Row(CEPH, [*JOB, *OTHER_JOB, "clusters.lab.backup-jobs.0.vms=[db, web]", "clusters.lab.backup-jobs.0.node=pve2",
+               "clusters.lab.ha.rules=[{resources: db, nodes: {pve1: 0, pve3: 0}, strict: true}]"],
+        "only-replica/lab", "db is in no backup job", "not-run", needs_person=False, others=("one-part/pve1",)),
+    Row(CEPH, ["clusters.lab.volumes.rbd.min-size=1"], "one-copy/lab/rbd", "only one OSD", "not-run"),
+    Row(CEPH, [*NO_DISK, "vms.db.label=dns1.example", "vms.web={cluster: lab, node: pve1, memory: 4MiB, label: DNS2.example}"],
+        "like-names", "have like names", "not-run", "--affinity negative --resources vm:100,vm:VMID", False),
+    Row(BARE, ["vms.dc1..dc2={cluster: prod, node: hv1, memory: 4MiB}", "vms.app1={cluster: prod, node: hv1, memory: 4MiB}",
+               "vms.app2={cluster: prod, node: hv2, memory: 4MiB}"],
+        "like-names", "dc1 and dc2 have like names, and run on the same host;", "not-run", "'dc2').AntiAffinityClassNames = 'dc'", False,
+        effect="(Get-ClusterGroup dc2).AntiAffinityClassNames -contains 'dc'"),
 ]
 
 
@@ -139,7 +152,8 @@ def check_row(program: str, row: Row) -> set[str]:
     """Returns the causes of all findings."""
     status, findings = assess(program, row)
     wanted = STANDING[row.world] | set(row.others) | ({row.key} if row.needs_person else set())
-    needing = {key.split("/")[0] if each["cause"] == "check" else key for key, each in findings.items() if each["needs_person"]}
+    needing = {key.split("/")[0] if each["cause"] == "check" and key != row.key else key
+               for key, each in findings.items() if each["needs_person"]}
     expect(needing == wanted, f"{row.key}: {sorted(needing)} need a person, not {sorted(wanted)}")
     expect(status == int(bool(wanted)), f"{row.key}: the status is {status}")
     expect(row.key in findings, f"{row.key} is not among {list(findings)}")
@@ -166,7 +180,7 @@ def check_commands(program: str, script: Path, world: str, rows: list[Row], sets
     """All blemishes stand in one world, so that PowerShell starts once. The name of db, as a pattern, would match that of web."""
     labels = ["vms.db.label=\"it's *[1]\"", "vms.web.label=\"it's web1\""] if world != SITES else []
     lines = ["$ErrorActionPreference = 'Stop'",
-             "function db { Get-VM | Where-Object Name -NotMatch web }",
+             "function db { Get-VM | Where-Object Name -NotMatch '(web|^dc|^app)' }",
              "function role { Get-ClusterGroup | Where-Object Name -EQ (db).Name }"]
     for row in rows:
         remedy = assess(program, row._replace(sets=row.sets + labels), "--quick")[1][row.key]["remedy"]
