@@ -304,6 +304,7 @@ static char *read_input(struct assess_arguments *a)
     }
     if (fnmatch("*.y?(a)ml", first, FNM_EXTMATCH | FNM_CASEFOLD) != 0) {
         char *text = new_from_import(&a->from);
+        a->options.is_import = true;
         a->options.length = text != NULL ? strlen(text) : 0;
         return text;
     }

@@ -31,6 +31,7 @@ struct assessment;
 
 struct assess_options {
     const char *name; /* What reports and messages call the input. */
+    bool is_import;   /* `text` is not that of the file `name`, but was made from it and others. */
     const char *text;
     size_t length;
     struct scenario_options scenario;

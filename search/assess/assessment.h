@@ -226,12 +226,13 @@ struct assess_finding {
     const char *key; /* It is the same in next month's assessment. */
     uint32_t number; /* Its rank, from 1. */
     struct blame blame;
-    /* A weak point is known without an event. These six are only set for one. */
+    /* A weak point is known without an event. These seven are only set for one. */
     const char *statement, *brief; /* `brief` may be NULL. */
     uint32_t shown_by;             /* The kinds of events in which its harm may show. */
     const struct check_result_of *checked;
-    int64_t size; /* A figure that grows as the weak point gets worse. */
-    bool is_due;  /* It will soon stop VMs without any event. */
+    int64_t size;    /* A figure that grows as the weak point gets worse. */
+    bool is_due;     /* It will soon stop VMs without any event. */
+    bool risks_data; /* It can lose data in a way that no event shows. */
 
     bool needs_person, is_accepted;
     uint32_t rank_class; /* The keys of the ranking other than the number of VMs (findings.h). */

@@ -176,6 +176,9 @@ void findings_describe(struct assessment *a, struct assess_finding *finding)
         qsort(groups.items, groups.count, sizeof *groups.items, by_gravity);
         take_groups(a, finding, groups.items, groups.count);
     }
+    if (finding->risks_data) {
+        finding->rank_class = min_u32(finding->rank_class, (LEVEL_DATA * SCOPES) + SCOPE_PART);
+    }
     if (finding->is_due) {
         finding->rank_class = (LEVEL_DOWN * SCOPES) + SCOPE_ROUTINE;
     }

@@ -252,7 +252,9 @@ void propose_third_copy(struct assessment *a, struct assess_finding *finding)
     REMEDY_SET(a, remedy, "clusters.%s.volumes.%s.mirror=3",
                scenario->clusters[volume->cluster].name, volume->given);
     if (product_of(a, finding) == PRODUCT_PROXMOX) {
-        REMEDY_COMMAND(a, remedy, "pveceph pool set POOL --size 3");
+        const bool has_name = volume->label.known_as != NULL || volume->label.text != NULL;
+        REMEDY_COMMAND(a, remedy, "pveceph pool set %s --size 3",
+                       command_word(a, has_name ? label_real_name(&volume->label) : volume->given));
     }
 }
 

@@ -74,8 +74,8 @@ bool variants_open(struct assessment *a, FILE *errors)
     const struct assess_options *options = a->options;
     struct diagnostics *diagnostics = diagnostics_new();
     struct scenario_tree tree;
-    scenario_tree_read(&tree, options->name, options->text, options->length, &options->scenario,
-                       diagnostics);
+    scenario_tree_read(&tree, options->is_import ? "(the imported scenario)" : options->name,
+                       options->text, options->length, &options->scenario, diagnostics);
     struct scenario *scenario = scenario_tree_load_edited(
         &tree, 0, 0, &(struct scenario_edit){.change = keep_cluster}, diagnostics);
     diagnostics_print(diagnostics, errors);

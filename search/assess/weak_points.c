@@ -110,6 +110,7 @@ static void add_other_check(struct assessment *a, const struct check_result_of *
                                         checked->cluster != NULL ? "/" : "", sum & 0xFFFF));
     finding->statement = SAY(a, "%.*s", (int)strlen(checked->sentence) - 1, checked->sentence);
     finding->needs_person = checked->is_failure || has_one_copy;
+    finding->risks_data = has_one_copy;
     (void)remedy_add(a, finding, checked->remedy);
 }
 
@@ -274,6 +275,7 @@ static void add_unsaved(struct assessment *a, uint32_t cluster, bool with_replic
                              : "A guest with neither a backup nor a replica is lost with its disks";
     /* A scenario that was written by hand may have a job only for the sake of its locks. */
     finding->needs_person = !with_replica && state_is_imported(scenario);
+    finding->risks_data = !with_replica;
 
     struct remedy *remedy = remedy_add(
         a, finding,

@@ -116,6 +116,11 @@ for row in 240h:2 9600h:1; do
     expect_json full.json "f['one-part/array']['number'] == ${row#*:}"
 done
 
+# A pool that writes a single copy ranks before harm that needs a pair of events.
+expect_exit 1 "$orrery" assess "$data/proxmox.yaml" --quick --set clusters.lab.volumes.rbd.min-size=1 \
+    --set 'nodes.pve4={memory: 8GiB, nics: [lan]}' --json copy.json
+expect_json copy.json 'f["one-copy/lab/rbd"]["number"] < f["quorum/lab"]["number"]'
+
 expect_exit 1 "$orrery" assess "$data/sites.yaml" --quick --set 'vms.db.disks=[1GiB, {size: 1GiB, replicate: false}]' --json lame.json
 expect_json lame.json '"but db starts without one of its disks" in r["plans"][0]["headline"]'
 
@@ -153,6 +158,8 @@ expect_said 'web stays down if hv1 dies. 2 of 2 findings need a person'
 expect_said 'web is cut off if the switch lan dies (if guess A is right)'
 expect_exit 1 "$orrery" assess one.json --answer A=2
 expect_said '1 of 1 findings needs a person'
+expect_exit 2 "$orrery" assess one.json --set nodes.hv1=null
+expect_said '(the imported scenario):'
 
 # ---- bad input ----
 

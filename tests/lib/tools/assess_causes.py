@@ -78,7 +78,7 @@ ROWS = [
     Row(BARE, ["clusters.prod.witness=none"], "quorum/prod", "db and web stay down", "cures", "Set-ClusterQuorum",
         effect="$null -ne (Get-ClusterQuorum).QuorumResource"),
     Row(CEPH, [*NO_DISK, "nodes.pve4={memory: 8GiB, nics: [lan]}"], "quorum/lab", "die together", "cures", "pvecm qdevice setup"),
-    Row(CEPH, ["clusters.lab.volumes.rbd.mirror=2"], "too-few-copies/lab/rbd", "db st", "cures", "--size 3", others=("storage.pool",)),
+    Row(CEPH, ["clusters.lab.volumes.rbd.mirror=2"], "too-few-copies/lab/rbd", "db st", "cures", "set rbd --size 3", others=("storage.pool",)),
     Row(HYPER_V, ["networks.san=1Gbit/s"], "one-path/san", "db and web stop", "cures"),
     Row(HYPER_V, ["networks.san=1Gbit/s", "sans.array.controllers=1"], "one-path/san", "db and web stop", "cures",
         others=("one-controller/array",)),
