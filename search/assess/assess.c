@@ -42,7 +42,8 @@ static void note_assumption(struct assessment *a, const struct scenario_assumpti
 
     const char *sentence = SAY(a, "The scenario %s %s%s.", is_left_out ? "leaves out" : "guesses",
                                is_left_out ? assumption->left_out : assumption->guess, example);
-    if (strcmp(assumption->name, "unread") == 0) {
+    /* With these, an event may do harm that no run shows. */
+    if (strcmp(assumption->name, "unread") == 0 || strcmp(assumption->name, "pool-failures") == 0) {
         LIST_ADD(a->arena, a->doubts, sentence);
     } else if (assumption->effect <= AFFECTS_PATHS) {
         LIST_ADD(a->arena, a->limits, sentence);

@@ -157,8 +157,11 @@ void propose_cluster_role(struct assessment *a, struct assess_finding *finding)
     struct remedy *remedy = remedy_add(a, finding, NULL);
     bool makes_role = false;
     bool ejects = false;
+    bool is_guessed = false;
     for (uint32_t i = 0; i < finding->vms.count; i++) {
         const uint32_t vm = finding->vms.items[i];
+        is_guessed |=
+            assumption_holds_for(scenario, "disk-place", (struct scenario_part){SCENARIO_VM, vm});
         if (place.kind != SCENARIO_NO_PART) {
             share_disks(a, remedy, product, vm, place);
         }
@@ -188,6 +191,11 @@ void propose_cluster_role(struct assessment *a, struct assess_finding *finding)
         remedy->sentence =
             SAY(a, "Move %s local disks to %s%s%s.%s", their, short_name(scenario, place),
                 makes_role ? ", and make " : "", makes_role ? role : "", last);
+    }
+    if (is_guessed && finding->blame.cause == WHY_LOCAL_DISK) {
+        remedy->sentence =
+            SAY(a, "Check first, because the export does not prove that a disk is local. %s",
+                remedy->sentence);
     }
 }
 

@@ -38,6 +38,10 @@ edited 0 pools.json 's/"size": 3, "min_size": 2/"size": 2, "min_size": 1/'
 has 'mirror: 2, min-size: 1'
 expect_exit 0 "$orrery" validate site.yaml --only storage.pool
 tr -s ' \n' ' ' <out | grep -q 'pveceph pool set ceph-vm --size 3' || fail 'the command does not name the pool'
+# No run shows what a dead host does to a pool that cannot be simulated, so an assessment never passes it.
+edited 0 pools.json 's/"size": 3, "min_size": 2/"size": 1, "min_size": 1/'
+"$orrery" assess site.yaml --quick --json - 2>/dev/null | "$PYTHON" -c 'import json, sys
+sys.exit(not any("the pool has one copy" in each for each in json.load(sys.stdin)["doubts"]))' || fail 'one copy is passed over'
 edited 0 pools.json 's/"replicated"/"erasure"/'
 has 'its type is rbd'
 edited 0 pools.json 's/"replicated"/3/'

@@ -717,6 +717,8 @@ static bool read_storage(const struct reader *reader, const struct inventory_sto
                        "that its type is rbd and that it depends on the nodes: an NFS share stands "
                        "in for the pool, which %s",
                        obstacle);
+        inventory_note(reader->inventory, &volume->part, TOPIC_POOL_FAILURES, "the pool %s",
+                       obstacle);
         return false;
     }
     if (pool.size < wanted_size) {

@@ -62,6 +62,7 @@
     GUESS(TOPIC_STORAGE_HARDWARE, "storage-hardware", AFFECTS_STORAGE, "disks", "the hardware of the storage") \
     GUESS(TOPIC_STORAGE_PROTOCOL, "storage-protocol", AFFECTS_REDUNDANCY, "protocol", "that the storage is a file server") \
     LEFT_OUT(TOPIC_STORAGE_TYPE, "storage-type", AFFECTS_REDUNDANCY, NULL, "the type of a storage") \
+    LEFT_OUT(TOPIC_POOL_FAILURES, "pool-failures", AFFECTS_REDUNDANCY, NULL, "what the loss of a host or drive does to a pool") \
     LEFT_OUT(TOPIC_STORAGE_SETTINGS, "storage-settings", AFFECTS_STORAGE, NULL, "details of disks and volumes") \
     GUESS(TOPIC_VOLUME_SIZE, "volume-size", AFFECTS_STORAGE, "size", "the sizes of volumes") \
     GUESS(TOPIC_POOL, "pool", AFFECTS_REDUNDANCY, "pool", "the drives and mirrors of the pool") \
