@@ -8,8 +8,8 @@
 /* Returns whether the VM was stopped because the lease of its node ran out for lack of answers. */
 bool late_lease_is_lapse(const struct outage *outage);
 /* Adds " when a delay held up the lease (node1/lan took 2s longer)" if the outage began with the end
- * of a lease, a delay was long enough for that, and no other fault can explain it. */
+ * of a lease, and the item `cause`, which may be SIM_NONE, is a delay. */
 void late_lease_add_cause(struct report_text *text, const struct scenario *scenario,
-                          const struct judge *judge, const struct outage *outage);
+                          const struct outage *outage, uint32_t cause);
 
 #endif

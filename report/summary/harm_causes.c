@@ -503,7 +503,7 @@ void harm_cause_add(struct report_text *text, const struct run_result *result,
     }
 
     if (is_outage) {
-        late_lease_add_cause(text, result->scenario, result->judge, worst->outage);
+        late_lease_add_cause(text, result->scenario, worst->outage, worst->cause.item);
         add_second_cause(text, result, worst);
         if (worst->prolonged.reason == BY_BROKEN_STORAGE && worst->cause.reason != BY_CLUSTER) {
             report_add(text, ", and a fault of the storage %s the restart",
