@@ -258,6 +258,9 @@ static void take_machine(void *context, const struct record *record)
                             .is_freeze = power == POWER_STATE_FROZEN,
                             .from = record->time,
                             .held_ns = SIM_NEVER});
+    } else if (power == POWER_STATE_THAWED) {
+        add(state, STRIKE_RELEASES, part,
+            (struct strike){.at = record->time, .item = state->certain_root, .network = SIM_NONE});
     }
 }
 
@@ -295,7 +298,8 @@ static void take_way(void *context, const struct record *record)
 {
     struct state *state = context;
     const struct net_way_cut_fields *said = record_fields(record);
-    add(state, STRIKE_CUTS, judge_part_of(state->judge, record->origin),
+    add(state, said->cut != 0 ? STRIKE_CUTS : STRIKE_RELEASES,
+        judge_part_of(state->judge, record->origin),
         (struct strike){.at = record->time,
                         .item = root_of(state, record->cause),
                         .network = judge_part_of(state->judge, (uint32_t)said->network).index});

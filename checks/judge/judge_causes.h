@@ -24,6 +24,7 @@ enum strike_kind {
     STRIKE_AILS,     /* A VM's replica, or a mirrored volume, has been found unhealthy. */
     STRIKE_POWER,    /* A node, an array or a controller has lost power, or has frozen. */
     STRIKE_TRAFFIC,  /* An item, such as a ping or a migration, has lost frames or has failed. */
+    STRIKE_RELEASES, /* A VM or a node has thawed, or a way to a VM has been restored. */
     STRIKE_KINDS
 };
 
@@ -31,7 +32,7 @@ enum strike_kind {
 struct strike {
     sim_time at;         /* The time of the record. */
     uint32_t item;       /* Only for STRIKE_POWER, it may be SIM_NONE. */
-    uint32_t network;    /* Only for STRIKE_CUTS. */
+    uint32_t network;    /* Only for STRIKE_CUTS and STRIKE_RELEASES. A thaw has SIM_NONE. */
     bool is_freeze;      /* Only for STRIKE_POWER. */
     bool lacks_monitors; /* Only for STRIKE_AILS: the monitors of Ceph have no quorum. */
     /* Only for STRIKE_HOLDS, STRIKE_QUIESCES and STRIKE_POWER. `held_ns` is SIM_NEVER while it lasts. */

@@ -11,7 +11,8 @@
  *  C4. A gap that begins with an outage has the cause of that outage, and the cut as its second cause.
  *  C5. A total has the cause of the interval that it stems from.
  *  C6. If one node or drive takes a mirror offline, the second cause is what had taken another copy, or
- *      another monitor of Ceph. */
+ *      another monitor of Ceph.
+ *  C7. If the end of another fault thaws a VM or restores its way, that fault is the second cause. */
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_item.h"
@@ -413,15 +414,19 @@ static void find_delay(const struct judge *judge, const struct lack_record *own,
     }
 }
 
+static uint32_t network_of(const struct judge *judge, const struct lack_interval *lack)
+{
+    return lack->network != NULL ? scenario_find(judge_scenario(judge), lack->network).index
+                                 : SIM_NONE;
+}
+
 /* Returns the fault that has cut the way of a lack between two instants, or SIM_NONE. */
 static uint32_t cutter_of(const struct judge *judge, const struct lack_interval *lack,
                           sim_time from, sim_time until)
 {
     const struct strikes cuts =
         judge_strikes(judge, STRIKE_CUTS, run_service_part(lack->subject), from, until);
-    const uint32_t network = lack->network != NULL
-                                 ? scenario_find(judge_scenario(judge), lack->network).index
-                                 : SIM_NONE;
+    const uint32_t network = network_of(judge, lack);
     for (uint32_t i = 0; i < cuts.count; i++) {
         /* An outage begins with the cut that took the last way. */
         const struct strike *cut = &cuts.items[network == SIM_NONE ? cuts.count - 1 - i : i];
@@ -432,6 +437,11 @@ static uint32_t cutter_of(const struct judge *judge, const struct lack_interval 
     return SIM_NONE;
 }
 
+static bool is_for_lost_storage(const struct outage *outage)
+{
+    return outage->cause == OUTAGE_STOPPED && outage->reason == REASON_STORAGE_LOST;
+}
+
 static void find_causes_of_outage(const struct judge *judge, const struct lack_record *own,
                                   const struct lack_record *idle_losses, struct lack_interval *down)
 {
@@ -439,8 +449,10 @@ static void find_causes_of_outage(const struct judge *judge, const struct lack_r
     const uint32_t cutter = down->outage->stopped > down->from
                                 ? cutter_of(judge, down, down->from, down->from)
                                 : SIM_NONE;
-    /* Of two faults of one instant, only the one that has stopped the VM makes the cut an outage. */
-    const bool is_at_once = stopper != SIM_NONE && judge_action_start(judge, stopper) == down->from;
+    /* Two faults of one instant may both have cut the way, and then the one that has stopped the VM
+     * counts. One that took its storage has cut nothing. */
+    const bool is_at_once = stopper != SIM_NONE && !is_for_lost_storage(down->outage) &&
+                            judge_action_start(judge, stopper) == down->from;
     if (cutter != SIM_NONE && cutter != stopper && !is_at_once) {
         down->cause.item = cutter;
         if (stopper != SIM_NONE) {
@@ -461,8 +473,7 @@ static void find_causes_of_outage(const struct judge *judge, const struct lack_r
         if (holder != SIM_NONE && down->amount >= LACK_NOTABLE_NS) {
             down->prolonged = second_cause(down->cause.reason, holder);
         }
-    } else if (down->outage->cause != OUTAGE_STOPPED ||
-               down->outage->reason != REASON_STORAGE_LOST) {
+    } else if (!is_for_lost_storage(down->outage)) {
         find_delay(judge, own, idle_losses, down);
     }
 }
@@ -470,16 +481,6 @@ static void find_causes_of_outage(const struct judge *judge, const struct lack_r
 /* Gives a pause or a stop for lack of storage the second cause of that loss. */
 static void follow_lost_storage(const struct lack_record *own, struct lack_interval *down)
 {
-    /* An idle VM has no request that a fault could hold, so only the reason leads to the loss. */
-    const bool follows_loss = down->cause.item == SIM_NONE &&
-                              down->outage->cause == OUTAGE_STOPPED &&
-                              down->outage->reason == REASON_STORAGE_LOST;
-    for (uint32_t i = 0; follows_loss && i < own->count; i++) {
-        if (lack_is_lost_storage(&own->items[i]) && own->items[i].from <= down->from) {
-            down->cause.item = own->items[i].cause.item;
-        }
-    }
-
     for (const struct lack_interval *loss = own->items; loss < own->items + own->count; loss++) {
         if (lack_is_lost_storage(loss) && loss->cause.item == down->cause.item &&
             loss->from < down->from && loss->until >= down->from &&
@@ -515,7 +516,47 @@ static uint32_t stopper_of(const struct judge *judge, struct scenario_part node,
                : SIM_NONE;
 }
 
-static void find_causes_of_replica(const struct judge *judge, struct lack_interval *lack)
+/* Returns whether a VM's replica can get nothing during a lack, for want of the node or the disks. */
+static bool stops_sender(const struct lack_interval *lack)
+{
+    if (lack->outage == NULL) {
+        return lack_is_lost_storage(lack);
+    }
+    const enum outage_cause cause = lack->outage->cause;
+    return cause == OUTAGE_HOST_OFF || cause == OUTAGE_HOST_FROZEN || cause == OUTAGE_LEASE ||
+           cause == OUTAGE_WATCHDOG ||
+           (cause == OUTAGE_STOPPED && lack->outage->reason != REASON_ADMINISTRATOR);
+}
+
+/* Returns until when an item has kept the VM from running or from its disks. */
+static sim_time harmed_until(const struct lack_record *own, uint32_t item)
+{
+    sim_time until = 0;
+    for (const struct lack_interval *each = own->items; each < own->items + own->count; each++) {
+        if (each->cause.item == item && (stops_sender(each) || each->cause.reason == BY_STALL)) {
+            until = max_i64(until, each->until);
+        }
+    }
+    return until;
+}
+
+/* Returns what has stopped a VM's sender at an instant, or SIM_NONE. Of two, it is the one that has
+ * held it longer. */
+static uint32_t stopper_of_sender(const struct lack_record *own, sim_time at)
+{
+    uint32_t item = SIM_NONE;
+    for (const struct lack_interval *each = own->items; each < own->items + own->count; each++) {
+        if (stops_sender(each) && each->from <= at && at <= each->until &&
+            each->cause.item != SIM_NONE &&
+            (item == SIM_NONE || harmed_until(own, each->cause.item) > harmed_until(own, item))) {
+            item = each->cause.item;
+        }
+    }
+    return item;
+}
+
+static void find_causes_of_replica(const struct judge *judge, const struct lack_record *own,
+                                   struct lack_interval *lack)
 {
     const struct scenario_part vm = run_service_part(lack->subject);
     const struct judge_replica *replica = judge_replica(judge, vm.index);
@@ -529,16 +570,20 @@ static void find_causes_of_replica(const struct judge *judge, struct lack_interv
         item = stopper_of(judge, (struct scenario_part){SCENARIO_NODE, lack->node}, lack->from,
                           lack->from);
     }
-    lack->cause.item = item != SIM_NONE ? item : judge_order_for(judge, vm.index, lack->from);
-
-    /* A cycle is overdue before its sender says why. */
-    const uint32_t later = judge_first_strike(judge, STRIKE_AILS, vm, lack->from, SIM_NEVER);
-    if (later == SIM_NONE || later == lack->cause.item) {
-        return;
+    if (item == SIM_NONE) {
+        item = judge_order_for(judge, vm.index, lack->from);
     }
-    if (lack->cause.item == SIM_NONE && judge_action_start(judge, later) <= lack->from) {
-        lack->cause.item = later;
-    } else {
+
+    /* A cycle is overdue before its sender says why, and a stopped sender says nothing. */
+    const uint32_t later = judge_first_strike(judge, STRIKE_AILS, vm, lack->from, SIM_NEVER);
+    if (item == SIM_NONE && later != SIM_NONE && judge_action_start(judge, later) <= lack->from) {
+        item = later;
+    }
+    if (item == SIM_NONE) {
+        item = stopper_of_sender(own, lack->from);
+    }
+    lack->cause.item = item;
+    if (later != SIM_NONE && later != item) {
         lack->prolonged = second_cause(lack->cause.reason, later);
     }
 }
@@ -572,10 +617,6 @@ static void find_cause(const struct judge *judge, const struct lack_record *own,
     case BY_MISSING_COPY:
         lack->cause.item = judge_first_strike(judge, STRIKE_AILS, part, lack->from, lack->from);
         break;
-    case BY_CRITICAL_REPLICA:
-    case BY_WARNED_REPLICA:
-        find_causes_of_replica(judge, lack);
-        break;
     case BY_REPLICA_HOST_DOWN:
         lack->cause.item = stopper_of(
             judge,
@@ -602,6 +643,29 @@ static void find_cause(const struct judge *judge, const struct lack_record *own,
         break;
     default:
         break;
+    }
+}
+
+/* Applies C7 to the VM or the node of an outage or a gap. */
+static void find_releaser(const struct judge *judge, struct lack_interval *lack,
+                          struct scenario_part part)
+{
+    if (lack->cause.item != SIM_NONE &&
+        judge_item(judge, lack->cause.item)->ended_at == lack->until) {
+        return;
+    }
+
+    const struct strikes releases =
+        judge_strikes(judge, STRIKE_RELEASES, part, lack->until, lack->until);
+    const uint32_t network = network_of(judge, lack);
+    for (uint32_t i = 0; i < releases.count && lack->prolonged.reason == BY_NOTHING; i++) {
+        const uint32_t item = releases.items[i].item;
+        const struct judge_item *facts = judge_item(judge, item);
+        if (releases.items[i].network == network &&
+            judge_scenario(judge)->timeline[item].kind == SCENARIO_FAULT &&
+            facts->started_at < lack->until && facts->ended_at == lack->until) {
+            lack->prolonged = second_cause(lack->cause.reason, item);
+        }
     }
 }
 
@@ -638,6 +702,17 @@ void causes_find(struct lack_record *record, const struct judge *judge,
         }
         for (struct lack_interval *each = own.items; each < end; each++) {
             find_cause(judge, &own, each);
+            if (each->outage != NULL || each->cause.reason == BY_CUT_WAY) {
+                find_releaser(judge, each, run_service_part(each->subject));
+                find_releaser(judge, each, (struct scenario_part){SCENARIO_NODE, each->node});
+            }
+        }
+        /* A replica may need the causes of stalls that began after its own lack. */
+        for (struct lack_interval *each = own.items; each < end; each++) {
+            if (each->cause.reason == BY_CRITICAL_REPLICA ||
+                each->cause.reason == BY_WARNED_REPLICA) {
+                find_causes_of_replica(judge, &own, each);
+            }
         }
         excuses_find(judge, &own);
         first += own.count;

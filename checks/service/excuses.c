@@ -7,8 +7,7 @@
  *      the fault is of the VM itself, or of a part that all nodes share.
  *  E3. Failed requests are just their fault if faults that have ended injected at least as many errors
  *      into the VM's disks, and the VM never lost its storage. E2 applies here too.
- *  E4. A fault that names the same part holds it once the first cause has ended, and so is the second
- *      cause. One that takes most of the time of a VM's processors holds that VM while it lasts. */
+ *  E4. A fault that takes most of the time of a VM's processors holds that VM while it lasts. */
 #include "base/quantity.h"
 #include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_index.h"
@@ -352,7 +351,7 @@ static bool are_injected_errors(const struct judge *judge, const struct lack_rec
     return (uint64_t)failures->amount <= injected;
 }
 
-/* ---- faults that hold what they name (E4) ---- */
+/* ---- faults of processors (E4) ---- */
 
 /* Blames a shortage of CPU time on a fault that took most of the VM's time throughout. */
 static void find_processor_fault(const struct judge *judge, const struct lack_record *own,
@@ -377,42 +376,15 @@ static void find_processor_fault(const struct judge *judge, const struct lack_re
     }
 }
 
-/* Finds a fault that began during the first cause, and kept up the lack after that had ended. */
-static void find_successor(const struct judge *judge, const struct change *first,
-                           struct lack_interval *lack)
-{
-    const sim_time end = change_end(judge, first);
-    for (uint32_t i = 0; i < judge_scenario(judge)->item_count; i++) {
-        const struct change change = change_of(judge, i);
-        const struct change *each = &change;
-        const sim_time own_end = has_hit(judge, each) ? change_end(judge, each) : 0;
-        const bool ends_with_lack = lack->has_ended ? own_end > lack->until - LACK_NOTABLE_NS &&
-                                                          own_end < lack->until + LACK_NOTABLE_NS
-                                                    : own_end == SIM_NEVER;
-        if (each->from > lack->from && each->from <= end && end < lack->until && own_end > end &&
-            ends_with_lack && reach_of(judge_scenario(judge), each, lack) != NAMES_NOTHING) {
-            lack->prolonged = (struct lack_cause){lack->cause.reason, each->index, false};
-            return;
-        }
-    }
-}
-
 /* ---- all lacks of a subject ---- */
 
-/* Applies E1 and E4 to a lack that is no stall. */
+/* Applies E1 to a lack that is no stall. */
 static void judge_beginning(const struct judge *judge, const struct lack_record *own,
                             struct lack_interval *lack)
 {
     const struct change cause = change_of(judge, lack->cause.item);
-    const bool is_fault = item_acts_as_fault(cause.item);
-    if (is_fault && cause.from == lack->from) {
+    if (item_acts_as_fault(cause.item) && cause.from == lack->from) {
         lack->cause.is_just_the_fault = is_just_the_fault(judge, own, &cause, lack);
-    }
-    const bool may_have_successor =
-        is_fault || (cause.until > cause.from && lack->lack == LACK_REACHABILITY);
-    if (may_have_successor && lack->prolonged.reason == BY_NOTHING && cause.until < lack->until &&
-        !lack_is_lost_storage(lack)) {
-        find_successor(judge, &cause, lack);
     }
 }
 

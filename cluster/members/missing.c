@@ -44,6 +44,12 @@ void members_miss(const struct members *members, uint32_t member)
     rt_misses(members->rt, rt_lease_of(members->settings->nodes[member].name), 0);
 }
 
+bool members_is_silent(const struct members *members, uint32_t member)
+{
+    return member != members->self &&
+           failing_networks(members, member) == networks_of(members, member);
+}
+
 void members_miss_by_orders(struct rt *rt)
 {
     rt_misses_by_order(rt, "patch");
@@ -61,7 +67,7 @@ static bool is_lost_vote(const struct members *m, uint32_t member)
             return false;
         }
     }
-    return peer->entry.belongs && failing_networks(m, member) == networks_of(m, member);
+    return peer->entry.belongs && members_is_silent(m, member);
 }
 
 struct rt_thing missing_disk_witness(struct rt *rt)

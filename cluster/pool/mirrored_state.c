@@ -331,8 +331,12 @@ RT_BLOCKS static void await_change(struct mirrored *mirror, rt_time deadline)
         rt_serves(rt, rt_named(NULL, mirror->shape->name, RT_ASPECT_COPIES));
         mirrored_name_missed(mirror);
         for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
-            if (mirror->shape->held[i] > 0 && mirror->links[i].state != LINK_READY) {
-                rt_misses(rt, link_drive_thing(&mirror->links[i]), 0);
+            /* A new epoch also waits for the drives that hold none of its copies. */
+            const struct drive_link *link = &mirror->links[i];
+            const bool is_gathered = rt_now(rt) < mirror->gathers_until &&
+                                     mirrored_is_current(mirror, i) && !link->has_failed;
+            if ((mirror->shape->held[i] > 0 || is_gathered) && link->state != LINK_READY) {
+                rt_misses(rt, link_drive_thing(link), 0);
             }
         }
     }

@@ -261,7 +261,10 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
 
     struct csv_coordinator coordinator = {.volume = volume};
     rt_time began = rt_now(rt);
-    if (claim(&coordinator) != RT_OK) {
+    rt_serves(rt, csv_mount_thing(volume, service->self));
+    const enum rt_error err = claim(&coordinator);
+    rt_serves(rt, rt_nothing());
+    if (err != RT_OK) {
         return rt_now(rt) + CSV_RETRY_NS;
     }
     if (volume->kind->begin != NULL) {
@@ -276,7 +279,10 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
     }
 
     while (keeps_role(&coordinator)) {
-        if (mount(&coordinator)) {
+        rt_serves(rt, csv_mount_thing(volume, service->self));
+        const bool is_mounted = mount(&coordinator);
+        rt_serves(rt, rt_nothing());
+        if (is_mounted) {
             serve(&coordinator, claimed - began, rt_now(rt) - claimed);
         }
         (void)stay_until(&coordinator,

@@ -16,6 +16,18 @@ struct rt_thing csv_service_thing(const struct csv_volume *volume)
     return rt_named(NULL, volume->settings->name, RT_ASPECT_SERVICE);
 }
 
+struct rt_thing csv_failure_thing(const struct csv_volume *volume)
+{
+    return rt_named(NULL, volume->settings->name, RT_ASPECT_ACCESS);
+}
+
+struct rt_thing csv_mount_thing(const struct csv_volume *volume, uint32_t member)
+{
+    struct member_info about;
+    members_info(volume->service->members, member, &about);
+    return rt_named(about.name, volume->settings->name, RT_ASPECT_SERVICE);
+}
+
 void csv_miss_coordinator(const struct csv_volume *volume)
 {
     struct rt *rt = volume->rt;
@@ -24,9 +36,12 @@ void csv_miss_coordinator(const struct csv_volume *volume)
     members_info(volume->service->members, link->member, &about);
 
     members_miss(volume->service->members, link->member);
-    rt_misses(rt, rt_named(about.name, volume->settings->name, RT_ASPECT_PATH), 0);
-    rt_misses(rt, rt_named(NULL, volume->settings->name, RT_ASPECT_COPIES), 0);
-    rt_misses(rt, csv_service_thing(volume), NOTICED_NS);
+    /* What a silent coordinator lacks itself cannot have reached this node. */
+    if (!members_is_silent(volume->service->members, link->member)) {
+        rt_misses(rt, rt_named(about.name, volume->settings->name, RT_ASPECT_PATH), 0);
+        rt_misses(rt, rt_named(NULL, volume->settings->name, RT_ASPECT_COPIES), 0);
+        rt_misses(rt, csv_service_thing(volume), NOTICED_NS);
+    }
     for (uint32_t i = 0; i < PATHS_MAX; i++) {
         rt_misses(rt, rt_reply_on(link->lanes.each[i].channel.stream), NOTICED_NS);
     }
@@ -60,6 +75,13 @@ void csv_miss_volume(const struct csv_volume *volume)
     if (!volume->link.up && volume->kind->direct == NULL) {
         rt_misses(rt, csv_own_thing(volume, RT_ASPECT_LINK), 0);
         members_miss(volume->service->members, volume->link.member);
+        if (role->owner != MEMBER_NONE &&
+            !members_is_silent(volume->service->members, role->owner)) {
+            rt_misses(rt, csv_mount_thing(volume, role->owner), NOTICED_NS);
+        }
+    }
+    if (csv_has_failed(role)) {
+        rt_misses(rt, csv_failure_thing(volume), 0);
     }
     if ((role->modes & CSV_MODE_MAINTENANCE) != 0) {
         rt_misses_by_order(rt, "maintenance");

@@ -350,6 +350,10 @@ RT_BLOCKS void csv_freeze_task(struct rt *rt, void *volume);
 struct rt_thing csv_own_thing(const struct csv_volume *volume, enum rt_aspect aspect);
 /* Returns what the volume's coordinator does for the members. */
 struct rt_thing csv_service_thing(const struct csv_volume *volume);
+/* Returns what a failed volume lacks on all nodes, also on those that have not seen it fail. */
+struct rt_thing csv_failure_thing(const struct csv_volume *volume);
+/* Returns a member's claim and mount of the volume. */
+struct rt_thing csv_mount_thing(const struct csv_volume *volume, uint32_t member);
 /* Names the member of the link as missed, and what keeps it from coordinating. */
 void csv_miss_coordinator(const struct csv_volume *volume);
 /* Names all that this node lacks of the volume at present. */

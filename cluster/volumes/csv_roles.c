@@ -355,6 +355,8 @@ RT_BLOCKS static rt_time tend_failure(struct csv_volume *volume)
             return rt_now(rt) + RT_S;
         }
         RT_REACHED("a volume fails");
+        csv_miss_volume(volume);
+        rt_lacks(rt, csv_failure_thing(volume));
     } else if (rt_now(rt) < volume->retry_at) {
         return volume->retry_at;
     } else if (!is_reached) {

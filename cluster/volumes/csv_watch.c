@@ -196,6 +196,10 @@ RT_BLOCKS static void treat(struct watched *watched)
     }
     if (watched->lost != NULL && is_to_be_given_up(watched->lost)) {
         RT_REACHED("a VM is given up with its volume");
+        /* An idle VM has no request that would carry the cause to its group. */
+        csv_miss_volume(watched->lost);
+        rt_lacks(watched->lost->rt, rt_disks_of(watched->name));
+        rt_regains(watched->lost->rt, rt_disks_of(watched->name));
         vms_give_up(watched->vm, watched->lost->settings->gives_up_for_good);
     } else if (watched->pause.instance == NULL) {
         pause_vm(watched, trouble);

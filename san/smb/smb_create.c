@@ -461,7 +461,7 @@ uint32_t smb_create(struct smb_request *request)
     if (status != SMB_OK) {
         return status;
     }
-    smb_take_turn(create.share);
+    smb_take_turn(create.share, request->connection);
     status = reconnects(&create) ? reconnect(&create, &open) : open_anew(&create, &open);
     if (status == SMB_OK && open != NULL && !is_awaited(&create)) {
         smb_disconnect_open(create.share, open, true);

@@ -423,7 +423,7 @@ RT_BLOCKS static uint32_t rename_file(struct smb_request *request, struct share_
     }
     uint64_t id = grant->id;
     smb_release_open(request);
-    smb_take_turn(share);
+    smb_take_turn(share, request->connection);
     struct smb_open *open = smb_find_open(share, id);
     enum rt_error err = open == NULL || open->session != request->header.session ? RT_CLOSED
                         : strcmp(open->grant.path, to) == 0 ? RT_OK

@@ -30,7 +30,7 @@ uint32_t smb_close(struct smb_request *request)
                      smb_describe_open(request, &status) == RT_OK;
     uint64_t id = open->grant.id;
     smb_release_open(request);
-    smb_take_turn(share);
+    smb_take_turn(share, request->connection);
     open = smb_find_open(share, id);
     enum rt_error err = open != NULL && open->session == request->header.session
                             ? smb_close_open(share, open)

@@ -21,12 +21,16 @@ RT_BLOCKS static void await_change(struct smb_share *share)
     RT_ASSERT(rt_of(share), err == RT_OK);
 }
 
-void smb_take_turn(struct smb_share *share)
+void smb_take_turn(struct smb_share *share, const struct smb_connection *taker)
 {
     while (share->is_taken) {
+        if (share->taker != NULL) {
+            rt_awaits(rt_of(share), rt_reply_on(share->taker->base.line.stream));
+        }
         await_change(share);
     }
     share->is_taken = true;
+    share->taker = taker;
 }
 
 void smb_end_turn(struct smb_share *share)
@@ -251,7 +255,7 @@ RT_BLOCKS static rt_time expire(struct smb_server *server)
             open = open->next;
         }
         if (open != NULL) {
-            smb_take_turn(share);
+            smb_take_turn(share, NULL);
             smb_close_expired(share);
             smb_end_turn(share);
         }

@@ -164,7 +164,7 @@ RT_BLOCKS static void begin_break(struct smb_share *share, struct smb_open *open
     connection->working--;
     rt_signal(out.rt, &connection->changed);
     share_message_close(&out);
-    smb_take_turn(share);
+    smb_take_turn(share, NULL);
 }
 
 void smb_break_oplock(struct smb_share *share, struct smb_open *open)
@@ -179,7 +179,7 @@ void smb_break_oplock(struct smb_share *share, struct smb_open *open)
     } else {
         smb_end_turn(share);
         (void)!rt_sleep_until(rt, rt_now(rt) + BREAK_POLL_NS);
-        smb_take_turn(share);
+        smb_take_turn(share, NULL);
     }
 }
 

@@ -64,6 +64,7 @@ struct smb_share {
     struct smb_open *opens;
     uint32_t open_count;
     bool is_taken;
+    const struct smb_connection *taker; /* Whose request has the turn, or NULL. */
     struct rt_condition changed;
 };
 
@@ -154,7 +155,8 @@ uint32_t smb_acknowledge_break(struct smb_request *request);
 uint32_t smb_acknowledge_lease_break(struct smb_request *request);
 
 /* ---- smb_opens.c ---- */
-RT_BLOCKS void smb_take_turn(struct smb_share *share);
+/* `taker` is the connection of the caller's request, or NULL. */
+RT_BLOCKS void smb_take_turn(struct smb_share *share, const struct smb_connection *taker);
 void smb_end_turn(struct smb_share *share);
 struct smb_open *smb_find_open(const struct smb_share *share, uint64_t id);
 /* The next three functions require the share's turn. */

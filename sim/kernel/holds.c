@@ -8,10 +8,13 @@
 #define SETS         1024u
 #define SET_ENTRIES  12u
 #define WAIT_BUCKETS 512u
+#define ENDS_MAX 64u
 /* A guest's request can pass a queue, a coordinator, a primary and a drive, and a lock at each. */
 #define DEPTH_MAX 6u
 /* Holds of one cause that are closer together than this share an entry. */
 #define EPISODE_GAP_NS (5 * SIM_S)
+/* A connection or a login that is tried again notices the end of a fault within this time. */
+#define RECOVERY_NS (15 * SIM_S)
 #define FNV_PRIME      UINT64_C(0x100000001b3)
 
 /* An episode in which one cause held one key, perhaps with gaps. */
@@ -27,6 +30,12 @@ struct holds {
     const struct sim *sim;
     struct entry *entries;                 /* NULL until the first hold. */
     struct hold_wait *waits[WAIT_BUCKETS]; /* By what they serve, the latest first. */
+    /* A ring of the causes whose faults have ended. */
+    struct end {
+        uint64_t cause;
+        sim_time at;
+    } ends[ENDS_MAX];
+    uint32_t end_count;
 };
 
 struct holds *holds_new(const struct sim *sim)
@@ -153,8 +162,22 @@ void holds_queue(struct holds *holds, uint64_t key, uint64_t ahead)
     }
 }
 
+/* Returns when the fault behind a cause ended, or SIM_NEVER if that is not known. */
+static sim_time end_of(const struct holds *holds, uint64_t cause)
+{
+    for (uint32_t i = 0; i < min_u32(holds->end_count, ENDS_MAX); i++) {
+        if (holds->ends[i].cause == cause) {
+            return holds->ends[i].at;
+        }
+    }
+    return SIM_NEVER;
+}
+
 void holds_end(struct holds *holds, uint64_t key, uint64_t cause)
 {
+    if (cause != 0 && end_of(holds, cause) == SIM_NEVER) {
+        holds->ends[holds->end_count++ % ENDS_MAX] = (struct end){cause, sim_now(holds->sim)};
+    }
     for (uint32_t i = 0; holds->entries != NULL && i < SET_ENTRIES; i++) {
         struct entry *each = &set_of(holds, key)[i];
         if (each->key == key && (cause == 0 || each->hold.cause == cause)) {
@@ -232,11 +255,11 @@ static struct hold_shares shares_of_wait(const struct holds *holds, const struct
 
     sim_time fully_ns = 0;
     for (uint32_t i = 0; i < all.count; i++) {
-        fully_ns += all.each[i].force == HOLD_FULLY ? all.each[i].held_ns : 0;
+        fully_ns += all.each[i].force >= HOLD_LEFT_OVER ? all.each[i].held_ns : 0;
     }
     struct hold_shares kept = {0};
     for (uint32_t i = 0; i < all.count; i++) {
-        if (all.each[i].force == HOLD_FULLY || 2 * fully_ns < span.until - span.from) {
+        if (all.each[i].force >= HOLD_LEFT_OVER || 2 * fully_ns < span.until - span.from) {
             kept.each[kept.count++] = all.each[i];
         }
     }
@@ -362,8 +385,10 @@ struct hold holds_culprit(const struct holds *holds, const struct hold_keys *key
     bool is_in_force = false;
     for (const struct hold_share *each = all.each; each < all.each + all.count; each++) {
         const bool is_strong = each->force == HOLD_PARTLY && 4 * each->held_ns >= now - since;
-        const struct hold hold = {each->cause, is_strong ? HOLD_FULLY : each->force, each->from,
-                                  now};
+        struct hold hold = {each->cause, is_strong ? HOLD_FULLY : each->force, each->from, now};
+        if (hold.force == HOLD_FULLY && end_of(holds, hold.cause) < now - RECOVERY_NS) {
+            hold.force = HOLD_LEFT_OVER;
+        }
         bool lasts = false;
         for (uint32_t i = 0; i < present.count; i++) {
             lasts |= present.each[i].cause == each->cause && each->force == HOLD_FULLY;

@@ -13,6 +13,7 @@
  *      the second for that time. A wait that has not ended counts too.
  *  H3. What holds a wait fully for half of its time leaves no share to what only slows it.
  *  H4. The culprit of a time-out is the hold that is strongest, then in force, and then the latest.
+ *      A full hold is only left over once the marks of its fault have long ended.
  *  H5. Nothing here arms an event or takes time, and the model reads a hold only to hand its cause on.
  *  H6. The ledger has a fixed size, and forgets its oldest holds. No key comes from a pointer. */
 #ifndef ORRERY_SIM_HOLDS_H
@@ -24,8 +25,9 @@
 #define HOLD_LEAST_NS SIM_MS
 
 enum hold_force {
-    HOLD_BY_ORDER, /* An order of the named kind is under way. */
-    HOLD_PARTLY,   /* The fault delays, or drops at random. */
+    HOLD_BY_ORDER,  /* An order of the named kind is under way. */
+    HOLD_PARTLY,    /* The fault delays, or drops at random. */
+    HOLD_LEFT_OVER, /* The fault has ended, but what it took is still missing. */
     HOLD_FULLY,
 };
 
@@ -90,7 +92,7 @@ void hold_keys_add(struct hold_keys *keys, uint64_t key);
 void holds_add(struct holds *holds, uint64_t key, struct hold hold);
 /* Notes a hold from now on, until holds_end. */
 void holds_begin(struct holds *holds, uint64_t key, uint64_t cause, enum hold_force force);
-/* Ends the key's holds that have this cause, or all of them if it is 0. */
+/* Ends the key's holds that have this cause, whose fault or order has ended, or all of them if it is 0. */
 void holds_end(struct holds *holds, uint64_t key, uint64_t cause);
 /* Notes that what holds `ahead` also holds `key`, until holds_end. */
 void holds_queue(struct holds *holds, uint64_t key, uint64_t ahead);

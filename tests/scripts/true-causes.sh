@@ -10,8 +10,9 @@ is_full_size && count=1000
 "$PYTHON" -B tests/lib/tools/true_causes.py "$orrery" "$scratch" "${FIRST:-1}" "${RUNS:-$count}" >"$scratch/out" ||
     fail "a cause is wrong or missing: $(cat "$scratch/out")"
 # These seeds have shown faults: a lost SMB handle, a new epoch of Ceph, a cause that ends before a watchdog fires, and twice a
-# fault that ends before the other one of its instant pauses a VM.
-for seed in 32 35 49 93 99; do
+# fault that ends before the other one of its instant pauses a VM. Then a silent coordinator, a slight fault that outlasts the true
+# one, a volume that fails unseen, and a mount that hangs after another fault has ended.
+for seed in 32 35 49 93 99 207 215 249 453; do
     "$PYTHON" -B tests/lib/tools/true_causes.py "$orrery" "$scratch" "$seed" 1 >"$scratch/out" ||
         fail "a cause is wrong or missing: $(cat "$scratch/out")"
 done
@@ -42,6 +43,12 @@ says 'db had no disk for [^;]* because hv2/st1 was down'
 # ---- a frozen array holds requests, also those that it answers before any path is given up ----
 ask paths.yaml '{at: 20s, fault: {machine: array, freeze: true, for: 3s}}' --set end.at=30s
 says 'db had no disk for [^;]* because array froze'
+
+# ---- the fault whose end thaws a VM is the second cause ----
+ask paths.yaml '{at: 5s, fault: {machine: hv2, freeze: true, for: 2s}, as: first}, {at: 6s, fault: {machine: db, freeze: true, for: 2s}, as: second}' \
+    --set end.at=10s --json run.json
+jq -e '[.lacks[] | select(.lack == "running") | .cause.item, .prolonged_by.item] == ["first", "second"]' run.json >/dev/null ||
+    fail "the later freeze is not the second cause: $(head -c 700 out)"
 
 # ---- the disk witness has the last vote ----
 cat >witness.yaml <<'END'

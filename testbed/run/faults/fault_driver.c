@@ -1,4 +1,5 @@
 #include "language/storage/scenario_replica.h"
+#include "sim/kernel/holds.h"
 #include "testbed/run/faults/fault_private.h"
 
 #include "language/hosts/scenario_networks.h"
@@ -175,8 +176,9 @@ static bool is_released(const struct active *active, struct scenario_part part, 
     return false;
 }
 
-/* Whether a fault that acts now holds that machine without power, or frozen. */
-static bool holds_machine(const struct fault_driver *driver, struct scenario_part part, bool off)
+/* Returns a fault that acts now and holds that machine without power, or frozen, or else NULL. */
+static const struct active *holder_of(const struct fault_driver *driver, struct scenario_part part,
+                                      bool off)
 {
     for (const struct active *a = driver->first; a != NULL; a = a->next) {
         const struct scenario_fault *fault = fault_of(driver, a->item);
@@ -185,10 +187,54 @@ static bool holds_machine(const struct fault_driver *driver, struct scenario_par
                           : fault_has(fault, FAULT_FREEZE);
         if (stands && fault->target == SCENARIO_FAULT_MACHINE &&
             fault_has_part(&fault->machines, part) && !is_released(a, part, off)) {
-            return true;
+            return a;
         }
     }
-    return false;
+    return NULL;
+}
+
+static bool holds_machine(const struct fault_driver *driver, struct scenario_part part, bool off)
+{
+    return holder_of(driver, part, off) != NULL;
+}
+
+static void pass_addresses(const struct world_machine *machine, uint64_t ended, uint64_t cause)
+{
+    struct holds *holds = holds_of(machine->world->sim);
+    for (uint32_t i = 0; i < machine->link_count; i++) {
+        const uint64_t key = hold_key_of_address(machine->addresses[i].v);
+        holds_end(holds, key, ended);
+        holds_begin(holds, key, cause, HOLD_FULLY);
+    }
+}
+
+/* If the fault that has stopped a machine ends while another holds it, the marks on its addresses pass
+ * to that one (nic/net_holds.h, N1). */
+static void pass_marks(struct fault_driver *driver, const struct active *ending,
+                       struct scenario_part part, bool off)
+{
+    struct world *world = driver->world;
+    struct world_machine *machine = part.kind != SCENARIO_VM ? world_machine(world, part) : NULL;
+    if (machine == NULL || machine->stopped_by < ending->cause) {
+        return;
+    }
+
+    const uint64_t cause = holder_of(driver, part, off)->cause;
+    for (uint32_t i = 0; i < world->scenario->controller_count; i++) {
+        struct world_machine *controller = &world->controllers[i];
+        if (controller->machine == NULL ||
+            machine_parent(controller->machine) != machine->machine) {
+            continue;
+        }
+        if (!off) {
+            pass_addresses(controller, machine->stopped_by, cause);
+        } else if (controller->stopped_by >= ending->cause) {
+            pass_addresses(controller, controller->stopped_by, cause);
+            controller->stopped_by = cause;
+        }
+    }
+    pass_addresses(machine, machine->stopped_by, cause);
+    machine->stopped_by = cause;
 }
 
 bool fault_driver_keeps_off(const struct fault_driver *driver, uint32_t vm)
@@ -282,6 +328,7 @@ static void strike_power(struct fault_driver *driver, const struct active *activ
     }
     if (!begins && !at_once && holds_machine(driver, machine, true)) {
         note_kept_off(driver, machine);
+        pass_marks(driver, active, machine, true);
     }
     if (begins != at_once || holds_machine(driver, machine, true) ||
         !give_back(driver, machine, true)) {
@@ -329,6 +376,7 @@ static void strike_frozen(struct fault_driver *driver, const struct active *acti
         set_frozen(driver, machine, true, active->cause);
     } else if (holds_machine(driver, machine, false)) {
         fault_meetings_note(driver, FAULT_FREEZE, machine);
+        pass_marks(driver, active, machine, false);
     } else if (give_back(driver, machine, false)) {
         set_frozen(driver, machine, false, 0);
         note_frozen_guests(driver, machine);

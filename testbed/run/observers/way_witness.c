@@ -165,7 +165,7 @@ static void say(struct way_witness *witness, uint32_t vm, struct cut cut, bool i
     const struct world *world = witness->world;
     const sim_time ago = max_i64(sim_now(world->sim) - cut.until, 0);
     RECORD(world->recorder, world->net.record_base + NET_WAY_CUT, world->vm_specs[vm].origin,
-           is_cut ? cause_of_cut(witness, vm, cut) : 0, "",
+           is_cut ? cause_of_cut(witness, vm, cut) : sim_cause(world->sim), "",
            cut.client != SIM_NONE ? world->clients[cut.client].origin : SIM_NONE,
            world->networks[cut.network].origin, is_cut, open, ago);
     witness->vms[vm].is_cut_off = open == 0;

@@ -14,6 +14,7 @@ struct world_pool {
     struct pool_layout layout;
     uint8_t **taken;        /* For each drive, a bitmap of the slots that hold a copy. */
     member_set with_quorum; /* A bit set of the members that have quorum. */
+    uint64_t quorum_lost_by[MEMBERS_MAX]; /* For each member without quorum, the cause, or 0. */
     bool has_formed;
     /* Whether too many of Ceph's monitors have no power for a quorum, and since when. */
     bool are_monitors_off;
@@ -115,6 +116,8 @@ void world_replace_drive(struct world *world, uint32_t disk, bool is_granted);
 
 /* Records the changes in the health of the pool's mirrors and in the states of its drives. */
 void world_tell_health(struct world_pool *pool);
+/* Notes that a member has gained or lost quorum, and tells the health. */
+void world_flip_quorum(struct world_pool *pool, uint32_t member);
 /* Takes over what the primary of a stripe finds or counts, and records it for the whole volume. */
 void world_tell_stripe(struct world_mirror *stripe, const struct pool_sight *sight);
 /* Updates the health of the machine's pool, if it has one. Call it when any machine loses power,

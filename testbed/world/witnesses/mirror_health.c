@@ -117,15 +117,27 @@ static uint64_t present_cause(const struct world *world)
     return wait != NULL ? wait->missed.cause : sim_cause(world->sim);
 }
 
-/* Marks a volume that goes offline now with the present cause, until it is online again. */
-static void hold_copies(const struct world_mirror *mirror, enum pool_health health)
+/* A pool is without quorum once its last member is. That one may have missed an earlier fault than
+ * the others, and the later fault counts. */
+static uint64_t cause_of_change(const struct world_mirror *mirror, bool lacks_cluster)
+{
+    uint64_t cause = present_cause(mirror->world);
+    for (uint32_t i = 0; lacks_cluster && mirror->said_health < POOL_NO_COPY && i < MEMBERS_MAX;
+         i++) {
+        cause = max_u64(cause, mirror->pool->quorum_lost_by[i]);
+    }
+    return cause;
+}
+
+/* Marks a volume that goes offline now, until it is online again. */
+static void hold_copies(const struct world_mirror *mirror, enum pool_health health, uint64_t cause)
 {
     const struct sim *sim = mirror->world->sim;
     const uint64_t key = hold_key_of_thing(NULL, mirror->shape->name, RT_ASPECT_COPIES);
     if (health < POOL_NO_COPY) {
         holds_end(holds_of(sim), key, 0);
     } else if (mirror->said_health < POOL_NO_COPY) {
-        holds_begin(holds_of(sim), key, present_cause(mirror->world), HOLD_FULLY);
+        holds_begin(holds_of(sim), key, cause, HOLD_FULLY);
     }
 }
 
@@ -148,10 +160,11 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
             .copies = copies,
             .of = mirror->shape->copies,
         };
+        const uint64_t cause = cause_of_change(mirror, lacks_cluster);
         world_say(mirror->world, RUN_MIRROR_STATE,
-                  world_origin_of(mirror->world, mirror->shape->name), present_cause(mirror->world),
+                  world_origin_of(mirror->world, mirror->shape->name), cause,
                   record_values(&fields), mirror->shape->name);
-        hold_copies(mirror, health);
+        hold_copies(mirror, health, cause);
         mirror->said_health = health;
         mirror->said_copies = copies;
     }
@@ -196,6 +209,14 @@ void world_tell_health(struct world_pool *pool)
     for (uint32_t i = 0; i < pool->layout.drive_count; i++) {
         say_drive(pool, i);
     }
+}
+
+void world_flip_quorum(struct world_pool *pool, uint32_t member)
+{
+    pool->with_quorum ^= member_set_of(member);
+    pool->quorum_lost_by[member] =
+        member_set_has(pool->with_quorum, member) ? 0 : present_cause(pool->world);
+    world_tell_health(pool);
 }
 
 /* ---- the stripes of Ceph ---- */

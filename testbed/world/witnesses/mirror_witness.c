@@ -555,8 +555,7 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
     struct world_mirror *mirror = world_pool_mirror(pool, sight->mirror);
     if (sight->what == POOL_BELONGS) {
         if ((pool->with_quorum >> sight->member & 1) != sight->has_quorum) {
-            pool->with_quorum ^= member_set_of(sight->member);
-            world_tell_health(pool);
+            world_flip_quorum(pool, sight->member);
         }
     } else if (sight->what == POOL_COUNTS) {
         world_tell_stripe(mirror, sight);
