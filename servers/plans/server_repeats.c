@@ -181,7 +181,7 @@ bool server_repeats_leave_out(const struct server_repeats *repeats, uint64_t see
                               const struct draft *draft, const struct plan *plan)
 {
     const uint64_t share = lowest_share(repeats, draft, plan);
-    return chance_below(chance_key(seed, "fuzz.repeats", ""), draft->number, WHOLE) >=
+    return chance_below(chance_key(seed, "fuzz.repeats", ""), draft_key(draft), WHOLE) >=
            MAX(share, SHARE_MIN);
 }
 

@@ -52,8 +52,8 @@ struct server_rounds {
         uint32_t credit; /* What was left of its shares, in parts of SHARES_SIZE. */
     } rows[STRATEGIES];
     size_t current; /* The row whose turn it is. */
-    uint32_t count;
-    struct draft drafts[ROUND_MAX];
+    uint32_t count, postponed_count;
+    struct draft drafts[ROUND_MAX], postponed[ROUND_MAX];
 };
 
 /* ---- for the strategies ---- */
@@ -198,7 +198,14 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
                                        uint32_t *count)
 {
     struct server_rounds *r = rounds;
-    begin_round(r, first);
+    if (r->postponed_count > 0 && r->round.has_walked_all_kinds) {
+        *count = r->postponed_count;
+        r->postponed_count = 0;
+        return r->postponed;
+    }
+
+    const uint64_t first_key = first + r->postponed_count;
+    begin_round(r, first_key);
     for (size_t i = 0; i < STRATEGIES && r->round.is_opening && r->count == 0; i++) {
         if ((table[i].strategy->traits & STRATEGY_OPENS) != 0) {
             give_turn(r, i, 0);
@@ -217,7 +224,17 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
         r->number++;
     }
     r->has_plans = true;
-    *count = r->count;
+
+    *count = 0;
+    for (uint32_t i = 0; i < r->count; i++) {
+        SIM_ASSERT(r->postponed_count < ROUND_MAX);
+        r->drafts[i].key = first_key + i;
+        if (r->drafts[i].is_postponed) {
+            r->postponed[r->postponed_count++] = r->drafts[i];
+        } else {
+            r->drafts[(*count)++] = r->drafts[i];
+        }
+    }
     return r->drafts;
 }
 

@@ -6,7 +6,9 @@
  *      settled start (servers.h, V9). A search without an opening has them at the end of its first round.
  *  R2. In each later round, every strategy adds its share. Each systematic strategy has a block of its own, and
  *      the others share one. A block is ordered by start and fork time. Rounds start small, so that a short
- *      search has plans of many strategies, and learns early. */
+ *      search has plans of many strategies, and learns early.
+ *  R3. Postponed plans leave their rounds, and form one of their own when each kind of fault has had a plan.
+ *      A plan's *key* is its place in the list before that, so postponing changes the draws of no plan. */
 #ifndef ORRERY_SEARCH_SERVER_ROUNDS_H
 #define ORRERY_SEARCH_SERVER_ROUNDS_H
 

@@ -20,6 +20,8 @@
  *      start has not synced would fail all these plans alike. A power cut also gets one fresh start.
  *  W5. If the leader hands over without a fault, as in a migration, the search opens with resets and kills.
  *  W6. A plan counts as *tried* if its fault has affected something, and no other bug may have hidden it.
+ *  W7. Each kind of fault gets a plan before any gets its third. An untried kind takes the place of such a
+ *      third plan, or else that plan is postponed (server_rounds.h, R3).
  *
  * server_shape_faults.c turns the drafts into faults. */
 #include "search/fuzz/plans/planner.h"
@@ -31,7 +33,7 @@
 
 /* A recovery and a checkup are taken to cost this part of the window's work, and a restart of services
  * this part of a server's start. */
-#define ENDING_DIVISOR  8
+#define CHECKUP_DIVISOR  8
 #define RESTART_DIVISOR 8
 /* The opening may cost as much as this many plans that only reset a connection. */
 #define OPENING_RESETS 40
@@ -39,6 +41,12 @@
 #define HAND_OVER_SHARES 3U
 /* The stop in ordinary work is expected after this part of the window. */
 #define ORDINARY_DIVISOR 4
+/* The kinds of W7 are the rows of server_fault_kinds, the partition of containers, the reset at a stop, and
+ * the reset at each segment. */
+#define PARTED_CONTAINERS_KIND 32U
+#define RESET_KIND (PARTED_CONTAINERS_KIND + 1)
+#define KINDS (RESET_KIND + 1 + HAND_OVER_SEGMENTS)
+#define PLANS_BEFORE_ALL_KINDS 2U
 
 /* The classes of W3. */
 enum cost_class {
@@ -56,6 +64,8 @@ struct visit {
     struct visit *next;
     const struct visit *listed_before;
     uint32_t turn; /* How many plans of its track precede it. */
+    uint32_t kind;
+    enum cost_class cost_class;
     sim_time cost_ns;
     uint32_t stop; /* An index into the map's stops, or SIM_NONE for ordinary work. */
     struct draft draft;
@@ -73,6 +83,7 @@ struct server_walk {
     sim_time settled_ordinary_at; /* That stop after a settled start; 0 until it is drawn. */
     uint32_t stop_count;
     const struct visit *last_listed;
+    uint32_t plans_of_kind[KINDS];
     struct queue {
         struct visit *first; /* The list is sorted by turn. */
         sim_time spent_ns;
@@ -96,24 +107,30 @@ static enum cost_class class_of(const struct server_fault_kind *kind)
     return server_fault_kind_has(kind, KIND_STOPS_SERVICES) ? CLASS_INTERRUPTS : CLASS_DISTURBS;
 }
 
-static sim_time cost_of_ending(const struct server_walk *walk)
+static sim_time cost_of_checkup(const struct server_walk *walk)
 {
-    return 1 + (walk->window->walk.window_work_ns / ENDING_DIVISOR);
+    return 1 + (walk->window->walk.window_work_ns / CHECKUP_DIVISOR);
 }
 
-static sim_time cost_of_fault(const struct server_walk *walk, const struct server_fault_kind *kind,
-                              const struct walk_stop *stop)
+static sim_time cost_of_fault(const struct server_walk *walk, const struct walk_server *server,
+                              const struct server_fault_kind *kind, const struct walk_stop *stop)
 {
+    const struct walk_map *map = &walk->window->walk;
     const bool stops_services = server_fault_kind_has(kind, KIND_STOPS_SERVICES);
-    sim_time cost_ns = cost_of_ending(walk);
-    if (!stops_services) {
-        cost_ns += stop->rest_work_ns;
+    sim_time cost_ns = cost_of_checkup(walk) + (stops_services ? 0 : stop->rest_work_ns);
+    if (class_of(kind) == CLASS_REBOOTS) {
+        cost_ns += map->start_work_ns;
+    } else if (stops_services || catalog_has_steps(&catalog[catalog_named(kind->row)])) {
+        cost_ns += map->start_work_ns / RESTART_DIVISOR;
     }
 
-    if (class_of(kind) == CLASS_REBOOTS) {
-        cost_ns += walk->window->walk.start_work_ns;
-    } else if (stops_services || catalog_has_steps(&catalog[catalog_named(kind->row)])) {
-        cost_ns += walk->window->walk.start_work_ns / RESTART_DIVISOR;
+    /* An ending repeats the plan, and then reboots or restarts all servers. */
+    if (server->ending_period > 0 && plan_rules_allow(walk->round->rules, FAMILY_MACHINE) &&
+        server_fault_kind_has(kind, KIND_STOPS_SERVICES | KIND_IS_SILENCE | KIND_HARMS_DATA)) {
+        const sim_time start_ns =
+            map->start_work_ns /
+            (server_fault_kind_has(kind, KIND_HARMS_DATA) ? 1 : RESTART_DIVISOR);
+        cost_ns += (cost_ns + (map->server_count * start_ns)) / server->ending_period;
     }
     return cost_ns;
 }
@@ -129,9 +146,9 @@ static const char *name_visit(const struct server_walk *walk, const struct draft
 }
 
 /* Queues a plan behind the plans of its class that have the same turn. */
-static void add_visit(struct server_walk *walk, enum cost_class cost_class, struct visit visit)
+static void add_visit(struct server_walk *walk, struct visit visit)
 {
-    struct visit **link = &walk->queues[cost_class].first;
+    struct visit **link = &walk->queues[visit.cost_class].first;
     while (*link != NULL && (*link)->turn <= visit.turn) {
         link = &(*link)->next;
     }
@@ -144,11 +161,15 @@ static void add_visit(struct server_walk *walk, enum cost_class cost_class, stru
 
 /* ---- resets ---- */
 
-static void add_reset(struct server_walk *walk, uint32_t turn, uint16_t port, struct draft draft)
+static void add_reset(struct server_walk *walk, uint32_t kind, uint32_t turn, uint16_t port,
+                      struct draft draft)
 {
     draft.name = name_visit(walk, &draft, "reset", arena_print(walk->arena, "port %u", port));
-    add_visit(walk, CLASS_INTERRUPTS,
-              (struct visit){.turn = turn, .cost_ns = cost_of_ending(walk), .draft = draft});
+    add_visit(walk, (struct visit){.turn = turn,
+                                   .kind = kind,
+                                   .cost_class = CLASS_INTERRUPTS,
+                                   .cost_ns = cost_of_checkup(walk),
+                                   .draft = draft});
 }
 
 /* Returns whether a reset takes the place of this segment of the hand-over. */
@@ -163,7 +184,7 @@ static void add_resets_at_segments(struct server_walk *walk)
     for (uint32_t i = 0; i < HAND_OVER_SEGMENTS; i++) {
         const struct injection_point *point = &walk->window->leaders.hand_over[i];
         if (resets_segment(walk, point)) {
-            add_reset(walk, 0, point->segment.port,
+            add_reset(walk, RESET_KIND + 1 + i, 0, point->segment.port,
                       (struct draft){.step = DRAFT_TARGETED_FAULT,
                                      .from = point->at,
                                      .targeted = {.point = *point,
@@ -191,7 +212,7 @@ static void add_reset_track(struct server_walk *walk, uint32_t index)
         const struct walk_stop *stop = walk->stops[i];
         if (index < stop->connection_count &&
             !has_reset_at_segment(walk, stop->at, stop->connections[index].port)) {
-            add_reset(walk, turn++, stop->connections[index].port,
+            add_reset(walk, RESET_KIND, turn++, stop->connections[index].port,
                       (struct draft){.step = DRAFT_FAULTS,
                                      .from = stop->at,
                                      .single.connection = stop->connections[index]});
@@ -257,14 +278,17 @@ static bool repeats_partition(const struct server_walk *walk, uint32_t kind,
 }
 
 /* Adds a plan of a track. */
-static void add_fault_visit(struct server_walk *walk, const struct walk_stop *stop, uint32_t turn,
-                            const char *target, struct single_step fault)
+static void add_fault_visit(struct server_walk *walk, const struct walk_server *server,
+                            const struct walk_stop *stop, uint32_t turn, const char *target,
+                            struct single_step fault)
 {
     const char *kind = fault.kind->name;
     if (fault.variant != NULL) {
         kind = arena_print(walk->arena, "%s (%s)", kind, fault.variant);
     }
     const bool is_ordinary = stop == &walk->ordinary;
+    const bool parts_containers =
+        server_fault_kind_has(fault.kind, KIND_NEEDS_PEERS) && server->container_count > 0;
     /* Another role or variant may have another bug. */
     struct draft draft = {.step = DRAFT_FAULTS,
                           .from = stop->at,
@@ -272,9 +296,12 @@ static void add_fault_visit(struct server_walk *walk, const struct walk_stop *st
                           .single = fault};
     draft.name = name_visit(walk, &draft, kind, target);
     add_visit(
-        walk, class_of(fault.kind),
+        walk,
         (struct visit){.turn = turn,
-                       .cost_ns = cost_of_fault(walk, fault.kind, stop),
+                       .kind = parts_containers ? PARTED_CONTAINERS_KIND
+                                                : (uint32_t)(fault.kind - server_fault_kinds),
+                       .cost_class = class_of(fault.kind),
+                       .cost_ns = cost_of_fault(walk, server, fault.kind, stop),
                        .stop = is_ordinary ? SIM_NONE : (uint32_t)(stop - walk->window->walk.stops),
                        .draft = draft});
 }
@@ -303,11 +330,11 @@ static void add_fault_track(struct server_walk *walk, const struct walk_server *
         const struct walk_stop *stop = walk->stops[i];
         if (stop != &walk->ordinary) {
             fault.variant = variants[i % variant_count];
-            add_fault_visit(walk, stop, turn++, target, fault);
+            add_fault_visit(walk, server, stop, turn++, target, fault);
         } else if (!is_among_shapes(walk, index, server)) {
             for (uint32_t k = 0; k < variant_count; k++) {
                 fault.variant = variants[k];
-                add_fault_visit(walk, stop, turn + k, target, fault);
+                add_fault_visit(walk, server, stop, turn + k, target, fault);
             }
             turn++;
         }
@@ -317,7 +344,7 @@ static void add_fault_track(struct server_walk *walk, const struct walk_server *
         !is_among_shapes(walk, index, server)) {
         fault.variant = variants[0];
         fault.needs_settled_start = false;
-        add_fault_visit(walk, &walk->ordinary, 1,
+        add_fault_visit(walk, server, &walk->ordinary, 1,
                         arena_print(walk->arena, "%s after a fresh start", target), fault);
     }
 }
@@ -404,14 +431,21 @@ static void settle(struct server_walk *walk, uint32_t stop, struct draft *draft)
     draft->from = stop != SIM_NONE ? settled->walk.stops[stop].at : walk->settled_ordinary_at;
 }
 
-/* Adds the queue's first plan to the round, and charges its cost. */
-static void take_visit(struct server_walk *walk, struct server_round *round, struct queue *queue)
+static bool is_repeat(const struct server_walk *walk, const struct visit *visit)
 {
-    const struct visit *visit = queue->first;
-    queue->first = visit->next;
-    queue->spent_ns += visit->cost_ns;
+    return walk->plans_of_kind[visit->kind] >= PLANS_BEFORE_ALL_KINDS;
+}
 
+/* Moves the plan from its queue to the round, and charges its cost. */
+static void take_visit(struct server_walk *walk, struct server_round *round, struct visit **link)
+{
+    const struct visit *visit = *link;
     struct draft draft = visit->draft;
+    draft.is_postponed = !round->has_walked_all_kinds && is_repeat(walk, visit);
+    *link = visit->next;
+    walk->queues[visit->cost_class].spent_ns += visit->cost_ns;
+    walk->plans_of_kind[visit->kind]++;
+
     draft.parent = round->worlds[false];
     if (draft.step == DRAFT_FAULTS) {
         const bool pauses_leader = draft.single.kind == &server_fault_kinds[SERVER_FAULT_PAUSE] &&
@@ -441,6 +475,19 @@ static struct queue *due_queue(struct server_walk *walk)
     return due;
 }
 
+/* Returns the link to the first plan of an untried kind in the first `classes` queues, or NULL. */
+static struct visit **find_new_kind(struct server_walk *walk, uint32_t classes)
+{
+    for (uint32_t i = 0; i < classes; i++) {
+        for (struct visit **link = &walk->queues[i].first; *link != NULL; link = &(*link)->next) {
+            if (walk->plans_of_kind[(*link)->kind] == 0) {
+                return link;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* Returns whether some role has not had some kind of fault yet. */
 static bool has_new_track(const struct server_walk *walk)
 {
@@ -463,14 +510,18 @@ static void add_walk(void *state, struct server_round *round, uint32_t share)
 
     struct queue *interrupts = &walk->queues[CLASS_INTERRUPTS];
     while (round->is_opening && interrupts->first != NULL &&
-           interrupts->spent_ns < OPENING_RESETS * cost_of_ending(walk)) {
-        take_visit(walk, round, interrupts);
+           interrupts->spent_ns < OPENING_RESETS * cost_of_checkup(walk)) {
+        take_visit(walk, round, &interrupts->first);
     }
 
     const uint32_t count = has_hand_over(walk) ? HAND_OVER_SHARES * share : share;
     for (uint32_t i = 0; i < count && due_queue(walk) != NULL; i++) {
-        take_visit(walk, round, due_queue(walk));
+        struct visit **due = &due_queue(walk)->first;
+        struct visit **untried =
+            find_new_kind(walk, round->has_measured ? COST_CLASSES : CLASS_REBOOTS);
+        take_visit(walk, round, untried != NULL && is_repeat(walk, *due) ? untried : due);
     }
+    round->has_walked_all_kinds = find_new_kind(walk, COST_CLASSES) == NULL;
     round->has_walked_all_tracks = !has_new_track(walk);
 }
 

@@ -22,6 +22,7 @@ struct walk_server {
     uint32_t first_peer;      /* The first VM that has the same image and services. */
     uint32_t container_count; /* The isolated containers that a fault can strike alone. */
     uint32_t fault_kinds;     /* A bit for each of server_fault_kinds that the VM can suffer. */
+    uint32_t ending_period;   /* One of so many plans gets an ending (ending.h, N6); 0 for none. */
 };
 
 /* An instant within a step of an event, such as the first round of a migration. */

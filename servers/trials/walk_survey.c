@@ -1,11 +1,13 @@
 #include "servers/trials/walk_survey.h"
 
 #include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_data_loss.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
 #include "servers/agents/profile_log.h"
 #include "servers/plans/server_fault_kinds.h"
 #include "servers/resources/judge_reported.h"
+#include "servers/trials/ending.h"
 #include "servers/workloads/judge_workloads.h"
 #include "sim/basics.h"
 
@@ -27,7 +29,7 @@ struct survey {
     uint32_t event_count, bound_count;
 };
 
-static void list_servers(struct walk_map *map, const struct scenario *scenario)
+static void list_servers(struct walk_map *map, const struct scenario *scenario, bool promises_data)
 {
     map->node_count = servers_count_nodes(scenario);
     for (uint32_t vm = 0; vm < scenario->vm_count && map->server_count < WALK_SERVERS_MAX; vm++) {
@@ -41,6 +43,9 @@ static void list_servers(struct walk_map *map, const struct scenario *scenario)
         snprintf(server.name, sizeof server.name, "%s", scenario->vms[vm].name);
         while (!servers_are_peers(scenario, server.first_peer, vm)) {
             server.first_peer++;
+        }
+        if (promises_data && servers_keeps_data(scenario, vm)) {
+            server.ending_period = ending_period(scenario, vm, FAULT_CLASS_POWER_CUT);
         }
         map->servers[map->server_count++] = server;
     }
@@ -182,7 +187,9 @@ void walk_survey(struct servers_window *window, const struct run_result *result,
 {
     struct survey survey = {.window = window, .watch = watch, .agents = agents};
     struct walk_map *map = &window->walk;
-    list_servers(map, result->scenario);
+    list_servers(map, result->scenario,
+                 judge_promised_data_between(result->judge, window->begin, window->end) !=
+                     SIM_NONE);
     map->window_work_ns = profile_log_work(agents, window->begin, window->end);
     map->start_work_ns = profile_log_work(agents, 0, window->begin) / max_u32(map->server_count, 1);
 

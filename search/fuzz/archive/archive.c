@@ -39,7 +39,7 @@ struct archived_plan *archive_add_plan(struct archive *archive, const struct dra
     struct archived_plan *kept =
         checked_calloc(1, sizeof *kept + (plan->count * sizeof *kept->faults));
     kept->root = (struct draft){
-        .step = root->step, .number = root->number, .starts_settled = root->starts_settled};
+        .step = root->step, .number = draft_key(root), .starts_settled = root->starts_settled};
     kept->items = checked_strdup(items);
     kept->first_start = first_start;
     kept->fault_count = plan->count;

@@ -145,7 +145,8 @@ enum draft_step {
 
 struct draft {
     const struct draft *parent; /* NULL for DRAFT_AS_WRITTEN and DRAFT_WORLD. */
-    uint64_t number;            /* The plan's number, which determines its random draws. */
+    uint64_t number;            /* The plan's place in the search. */
+    uint64_t key; /* It determines the random draws (server_rounds.h, R3); 0 for `number`. */
     enum draft_step step;
     const struct strategy *strategy; /* Set only by the rounds among servers (strategy.h). */
     sim_time from;                   /* The step changes nothing before this time. */
@@ -154,6 +155,7 @@ struct draft {
     /* The name under which the results count the plan, or NULL. Named plans share their forks' times. */
     const char *name;
     bool is_always_run; /* It is not left out as a repeat (server_repeats.h). */
+    bool is_postponed;  /* It waits until each kind of fault has had a plan (R3). */
 
     /* What the run observes for later plans: the injection points after the step, the fault window, what
      * the other servers do without the leader, and how long the step takes (server_pairs.h, Q2). */
@@ -177,6 +179,11 @@ struct draft {
         bool is_dense; /* Without a strategy: as many random faults as allowed, from two swarms. */
     };
 };
+
+static inline uint64_t draft_key(const struct draft *draft)
+{
+    return draft->key != 0 ? draft->key : draft->number;
+}
 
 /* Returns when the plan leaves the run that it forks from. */
 static inline sim_time draft_forks_at(const struct draft *draft)

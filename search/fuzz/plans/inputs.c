@@ -42,7 +42,7 @@ sim_time inputs_choose_start(const struct draft *draft, const struct servers_win
         return draft->parent->inputs_from;
     }
     /* The times of the `first` command are known only for the first world. */
-    if (window->tests.first_at > 0 && draft->number % BEFORE_FIRST_EVERY == 0 &&
+    if (window->tests.first_at > 0 && draft_key(draft) % BEFORE_FIRST_EVERY == 0 &&
         worlds->range_count == 0 && !draft_starts_settled(draft) &&
         !draft_informs_schedule(draft)) {
         return inputs_first_fork(window);

@@ -101,7 +101,7 @@ void planner_begin_server_plan(struct planner *p, const struct draft *root)
 static struct chance step_chance(uint64_t seed, const struct draft *draft)
 {
     char entity[32];
-    snprintf(entity, sizeof entity, "%" PRIu64, draft->number);
+    snprintf(entity, sizeof entity, "%" PRIu64, draft_key(draft));
     if (draft->parent == NULL) {
         return chance_key(seed, "fuzz.stem", entity);
     }

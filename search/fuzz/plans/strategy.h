@@ -41,6 +41,7 @@ struct server_round {
     bool has_measured;          /* The run that may show the settled start is over. */
     bool may_trace;             /* This round may have tracing runs. */
     bool has_walked_all_tracks; /* Each role has had each kind of fault alone. */
+    bool has_walked_all_kinds;  /* Some role has had each kind. */
     /* The windows and this round's worlds, by `starts_settled`. A window is NULL until it is known. */
     const struct servers_window *windows[2];
     const struct draft *worlds[2];

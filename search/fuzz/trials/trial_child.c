@@ -296,7 +296,8 @@ static void judge_server_faults(const struct run_result *result, const struct va
         report_add(&kinds, "a %s server returns first\n", is_stale ? "stale" : "damaged");
     } else if (count == 1 && result->verdict == RUN_PASS && variant->draft->text == NULL &&
                variant->stages.state == STAGES_HELD && variant->child->runner->run_script == NULL) {
-        verdict->ending = ending_for_servers(result->judge, rules, first, variant->draft->number);
+        verdict->ending =
+            ending_for_servers(result->judge, rules, first, draft_key(variant->draft));
     }
     memcpy(verdict->fault_kinds, kinds.bytes, kinds.length + 1);
 }
@@ -528,7 +529,7 @@ static void drive_run(struct run *run, void *context)
         variant->leader_watch = leader_watch_new(run);
     }
     bool may_end_early = rules->ends_early && variant->child->rerun.kind == RERUN_NONE &&
-                         draft->number % FULL_RUN_EVERY != 0;
+                         draft_key(draft) % FULL_RUN_EVERY != 0;
     if (plan_kind(rules)->tests_guests) {
         run_servers(run, variant, may_end_early && !traces_whole_window(draft));
     } else if (variant->child->ending.state != ENDING_NONE) {

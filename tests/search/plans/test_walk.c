@@ -309,9 +309,10 @@ static uint32_t percent_of_reboots(sim_time start_work_ns)
     const struct plan_rules rules = rules_of_migration(start_work_ns);
     uint32_t walked = 0, count = 0;
     (void)plan_search(&rules, 150, true);
-    for (uint32_t i = first_plan_of(&random_strategy); i-- > 0;) {
-        walked += search.drafts[i].strategy == &walk_strategy;
-        count += reboots(single_of(i));
+    const uint64_t end = search.drafts[first_plan_of(&random_strategy)].key;
+    for (uint32_t i = 0; i < search.count; i++) {
+        walked += search.drafts[i].key < end && search.drafts[i].strategy == &walk_strategy;
+        count += search.drafts[i].key < end && reboots(single_of(i));
     }
     cr_assert_gt(walked, 50);
     return 100 * count / max_u32(walked, 1);
@@ -324,6 +325,83 @@ Test(walk, gives_reboots_a_quarter_of_the_cost)
     /* A reboot now costs nine times as much as a reset, and 4.5 times as much as a kill. */
     const uint32_t costly = percent_of_reboots(8 * SIM_S);
     cr_expect(costly > 0 && 2 * costly < cheap, "%u and %u", costly, cheap);
+}
+
+/* Expects that the walk has given each of its kinds a plan before any has its third. */
+static void expect_breadth(const struct plan_rules *rules)
+{
+    uint32_t plans[CATALOG_ROWS_MAX] = {}, first_third = PLANS_MAX;
+    bool has_key[PLANS_MAX + 1] = {};
+    (void)plan_search(rules, 600, true);
+    for (uint32_t i = 0; i < search.count; i++) {
+        const struct draft *draft = &search.drafts[i];
+        cr_assert(draft->key <= search.count && !has_key[draft->key]);
+        has_key[draft->key] = true;
+        if (draft->strategy != &walk_strategy) {
+            continue;
+        }
+
+        const uint32_t count =
+            ++plans[catalog_named(single_of(i) != NULL ? single_of(i)->kind->row : "server-reset")];
+        cr_expect(count > 1 || i < first_third, "%s", draft->name);
+        first_third = count == 3 ? min_u32(first_third, i) : first_third;
+    }
+    cr_expect_lt(first_third, 80);
+}
+
+Test(walk, gives_each_kind_a_plan_before_any_gets_its_third)
+{
+    for (sim_time start_work_ns = 0; start_work_ns <= 80 * SIM_S; start_work_ns += 40 * SIM_S) {
+        struct plan_rules rules = rules_of_migration(start_work_ns);
+        expect_breadth(&rules);
+        rules.families = 1U << FAMILY_DISK;
+        expect_breadth(&rules);
+        rules = rules_of_world();
+        rules.servers.walk.start_work_ns = start_work_ns;
+        expect_breadth(&rules);
+    }
+}
+
+Test(walk, counts_a_partition_of_containers_as_a_kind_of_its_own)
+{
+    struct plan_rules rules = rules_of_world();
+    uint32_t plans[CATALOG_ROWS_MAX] = {};
+    rules.servers.walk.servers[PROXY].container_count = 2;
+    (void)plan_search(&rules, 200, true);
+    for (uint32_t i = 0; i < search.count; i++) {
+        const struct single_step *single = single_of(i);
+        if (single == NULL) {
+            continue;
+        }
+        if (single->vm == PROXY && server_fault_kind_has(single->kind, KIND_NEEDS_PEERS)) {
+            cr_expect_not(search.drafts[i].is_postponed);
+            return;
+        }
+        cr_assert_lt(++plans[catalog_named(single->kind->row)], 3, "%s", search.drafts[i].name);
+    }
+    cr_assert_fail("no plan parts the containers");
+}
+
+/* Returns the number of kills that the opening of a migration lists. */
+static uint32_t count_kills(uint32_t ending_period)
+{
+    struct plan_rules rules = rules_of_migration(8 * SIM_S);
+    uint32_t count = 0;
+    for (uint32_t vm = 0; vm < SERVERS; vm++) {
+        rules.servers.walk.servers[vm].ending_period = ending_period;
+    }
+    (void)plan_search(&rules, 200, true);
+    const uint64_t end = search.drafts[search.opening].key;
+    for (uint32_t i = 0; i < search.count; i++) {
+        count += search.drafts[i].key < end && single_of(i) != NULL;
+    }
+    return count;
+}
+
+Test(walk, counts_the_ending_in_the_cost_of_a_plan)
+{
+    cr_expect_lt(count_kills(1), count_kills(4));
+    cr_expect_lt(count_kills(4), count_kills(0));
 }
 
 Test(walk, takes_turns_with_other_strategies_and_gives_each_role_each_kind_before_any_pair)
