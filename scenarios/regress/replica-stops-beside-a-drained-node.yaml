@@ -37,7 +37,7 @@ accept: [added-faults]
 timeline:
 - {at: 14s, drain: {node: e1}, as: patch}
 - {at: 1s, fail-over: {vm: orders, how: planned}, as: fuzz3}
-- {at: 1s, checkup: {}, as: last-look1}
+- {when: fuzz3.end, checkup: {}, as: last-look1}
 - {when: last-look1.end, fault: {machine: "e2", crash: true}, as: last-step1}
 - {when: last-step1.start, checkup: {unharmed: true}, as: last-look2}
 end: {at: 2000s}
