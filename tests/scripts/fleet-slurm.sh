@@ -11,7 +11,7 @@ done
 if [[ ${1:-} != --isolated ]]; then
     isolate=(unshare --net --uts --pid --mount-proc --kill-child)
     "${isolate[@]}" true 2>/dev/null || skip 'making namespaces needs root'
-    TMPDIR=$scratch "${isolate[@]}" "$root/tests/scripts/fleet-slurm.sh" --isolated
+    TMPDIR=$scratch "${isolate[@]}" "$root/tests/scripts/fleet-slurm.sh" --isolated || fail "the test in the namespaces ended with $?"
     exit
 fi
 
