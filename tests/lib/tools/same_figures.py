@@ -76,10 +76,13 @@ def check_first_screen(run):
     if run.document["failed_by"] == "expectation":
         run.check("order", run.sentences[0].startswith("expected `"), run.sentences[0])
     notes = re.findall(r"^(?:version|windows|model  |scaled ) .*\n(?: .*\n)*", run.text, re.M)
-    run.check("notes", 1 <= "".join(notes).count("\n") <= 3, notes)
+    # A caveat among the notes does not count as a note.
+    note_lines = re.sub(r"^ +caveat: .*\n(?: .*\n)*", "", "".join(notes), flags=re.M)
+    run.check("notes", 1 <= note_lines.count("\n") <= 3, notes)
     run.check("colour", not run.offered or 'class="verdict qualified"' in run.page, "a green PASS")
     if run.offered:
-        run.check("first line", re.search("^although|down|paused|lost|no disk|failed|hung|nowhere|missing|ran twice", run.sentences[0]), run.sentences[0])
+        harms = "^although|down|paused|lost|no disk|failed|refused|hung|nowhere|missing|ran twice"
+        run.check("first line", re.search(harms, run.sentences[0]), run.sentences[0])
     for count in re.findall(r"^(\d+) VMs were still down", lead):
         run.check("lead", run.tiles.get("down at the end") == f"{count} VMs", lead)
     if run.offered:
