@@ -4,12 +4,16 @@
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_private.h"
+#include "checks/judge/judge_settings.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/pool/pool_records.h"
 #include "cluster/replica/replica_records.h"
 #include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
 #include "nic/net_records.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
@@ -554,6 +558,33 @@ uint32_t judge_outage_mishap(const struct judge *judge, const struct outage *out
         return blows.items[0].item != SIM_NONE ? blows.items[0].item : order;
     }
     return has_failed ? order : SIM_NONE;
+}
+
+uint32_t judge_lag_root(const struct judge *judge, uint32_t vm,
+                        const struct judge_failover *failover)
+{
+    /* With a third site, the strikes of the two legs cannot be told apart. */
+    const sim_time until = failover->cut + failover->lost_since_cut;
+    const struct scenario_replica *settings = &judge_scenario_at(judge, until)->vms[vm].replica;
+    if (failover->lost_since_cut <= settings->second.every_ns || settings->site_count > 2 ||
+        failover->kept_by != failover->to) {
+        return SIM_NONE;
+    }
+
+    const struct strikes ails = judge_strikes(
+        judge, STRIKE_AILS, (struct scenario_part){SCENARIO_VM, vm}, failover->cut, until - 1);
+    uint32_t root = ails.count > 0 ? ails.items[0].item : SIM_NONE;
+    const sim_time ailed_at = ails.count > 0 ? ails.items[0].at : until;
+    for (const struct judge_state_change *change = judge_replica(judge, vm)->legs[0].last_change;
+         change != NULL && change->at >= failover->cut; change = change->earlier) {
+        const uint32_t order = change->state == REPLICA_STATE_PAUSED && change->at < ailed_at
+                                   ? judge_order_for(judge, vm, change->at)
+                                   : SIM_NONE;
+        if (order != SIM_NONE && judge->scenario->timeline[order].kind == SCENARIO_REPLICATE) {
+            root = order;
+        }
+    }
+    return root;
 }
 
 bool judge_has_half_replaced_disks(const struct judge *judge, uint32_t vm)

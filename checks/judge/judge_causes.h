@@ -13,7 +13,8 @@
 
 #include "checks/judge/judge.h"
 
-struct outage; /* checks/judge/cluster/judge_groups.h */
+struct judge_failover; /* checks/judge/storage/judge_replica.h */
+struct outage;         /* checks/judge/cluster/judge_groups.h */
 
 enum strike_kind {
     STRIKE_STOPS,    /* A VM has been paused or destroyed. */
@@ -68,6 +69,10 @@ uint32_t judge_outage_root(const struct judge *judge, const struct outage *outag
 /* Returns what has kept the order behind an outage from going as planned (K4): a fault that stopped its
  * node, or else the order itself if it has failed. Returns SIM_NONE if nothing has. */
 uint32_t judge_outage_mishap(const struct judge *judge, const struct outage *outage);
+/* Returns the fault or the pause that had held the replica back before a failover lost more than one
+ * interval of the VM's writes, or SIM_NONE. */
+uint32_t judge_lag_root(const struct judge *judge, uint32_t vm,
+                        const struct judge_failover *failover);
 /* Returns whether a restore or an import has begun to replace the VM's disks, and has not completed. */
 bool judge_has_half_replaced_disks(const struct judge *judge, uint32_t vm);
 

@@ -3,6 +3,7 @@
  * the record of service (service_private.h). */
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_postcopy.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_replica.h"
@@ -39,6 +40,11 @@ static void add_failovers(struct lack_record *record, const struct judge *judge,
          each = each->earlier) {
         if (judge_failover_lost_writes(each)) {
             add_loss(record, judge, vm, BY_LOST_WRITES, each->began, each->lost);
+            const uint32_t root = judge_lag_root(judge, vm, each);
+            if (root != SIM_NONE) {
+                record->items[record->count - 1].prolonged =
+                    (struct lack_cause){.reason = BY_LOST_WRITES, .item = root};
+            }
         }
         if (each->both_ran > 0) {
             struct lack_interval both = lack_interval_of(judge, lack_subject_vm(vm), BY_SECOND_SITE,

@@ -8,6 +8,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/part_labels.h"
 #include "language/rules/ha_rules.h"
+#include "report/cluster/lost_votes.h"
 #include "report/report_private.h"
 #include "report/sections.h"
 #include "sim/basics.h"
@@ -147,6 +148,7 @@ static void tell_quorum(struct report_text *text, const struct subject *subject,
     report_add_subject(text, subject->cluster->label.shown);
     report_add(text, " had no quorum");
     add_span(text, subject, event, next_event(event, CLUSTER_QUORUM, true));
+    lost_votes_add_causes(text, subject->result, subject->facts->index, event);
     if (ha_rules_extra_votes(subject->cluster) > 0) {
         report_add(text,
                    "; it needed all nodes, or the %u votes of its QDevice and a node with the "
@@ -230,13 +232,21 @@ static void tell_link(struct report_text *text, const struct subject *subject,
     report_add(text, ", and used %s", event->detail);
 }
 
+/* Only a leader watches the witness, so the witness may have been lost much earlier. */
 static void tell_witness(struct report_text *text, const struct subject *subject,
                          const struct cluster_event *event)
 {
     if (event->said.witness.online == 0) {
         report_add_subject(text, subject->cluster->label.shown);
-        report_add(text, " could not reach its witness %s", event->text);
-        add_span(text, subject, event, next_event(event, CLUSTER_WITNESS, true));
+        const struct cluster_event *back = next_event(event, CLUSTER_WITNESS, true);
+        add_instant(text, subject, " noticed at", event->at);
+        report_add(text, " that it could not reach its witness %s", event->text);
+        report_end_gist(text);
+        if (back != NULL) {
+            add_instant(text, subject, "; it reached it again at", back->at);
+        } else {
+            report_add(text, "; it did not reach it again");
+        }
     }
 }
 

@@ -1,6 +1,10 @@
 /* report/storage/lost_writes.c - the words for what a failover to a replica has lost. */
 #include "report/storage/lost_writes.h"
 
+#include "checks/judge/judge_causes.h"
+#include "language/timeline/item.h"
+#include "report/summary/harm_causes.h"
+
 void report_add_lost_writes(struct report_text *text, const struct judge_failover *failover)
 {
     char figure[REPORT_FIGURE_BYTES];
@@ -36,4 +40,21 @@ void report_add_lost_writes(struct report_text *text, const struct judge_failove
             report_plural(failover->lost_records, "ledger record", "ledger records", figure));
     }
     report_add(text, ")");
+}
+
+void report_add_lag_cause(struct report_text *text, const struct run_result *result, uint32_t vm,
+                          const struct judge_failover *failover)
+{
+    const uint32_t root = judge_failover_lost_writes(failover)
+                              ? judge_lag_root(result->judge, vm, failover)
+                              : SIM_NONE;
+    if (root == SIM_NONE) {
+        return;
+    }
+    report_add(text, "; the replica had fallen behind because ");
+    if (result->scenario->timeline[root].kind == SCENARIO_REPLICATE) {
+        report_add(text, "replication was paused");
+    } else {
+        harm_cause_add_item(text, result, root);
+    }
 }

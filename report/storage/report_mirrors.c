@@ -1,4 +1,5 @@
 /* report/storage/report_mirrors.c - mirrored volumes in the report: how long they lacked a copy, and their repairs. */
+#include "base/quantity.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_clusters.h"
@@ -35,6 +36,38 @@ static void set_gist_of_all(const struct teller *teller, enum lack_reason reason
     }
 }
 
+/* Returns whether each drive of the cluster's pool is either in use or has failed. */
+static bool lacks_only_failed_drives(const struct teller *teller, uint32_t cluster)
+{
+    const struct scenario_parts disks = teller->scenario->clusters[cluster].pool.disks;
+    for (uint32_t i = 0; i < disks.count; i++) {
+        const enum pool_drive_state state = judge_drive_state(teller->judge, disks.items[i].index);
+        if (state != POOL_DRIVE_CURRENT && state != POOL_DRIVE_FAILED) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Appends whether Ceph still has a copy of all data of a volume that ends below `min-size`. */
+static void add_outlook(struct report_text *text, const struct teller *teller, uint32_t volume)
+{
+    const uint32_t cluster = teller->scenario->volumes[volume]->cluster;
+    const struct scenario_pool *pool = &teller->scenario->clusters[cluster].pool;
+    char figure[REPORT_FIGURE_BYTES];
+    if (judge_mirror(teller->judge, volume)->copies == 0) {
+        report_add(text, lacks_only_failed_drives(teller, cluster)
+                             ? "; all copies of some data are on drives that have failed"
+                             : "; some data has no current copy in reach");
+    } else if (pool->retire_after_ns != QUANTITY_ABSENT &&
+               pool->ceph.noout != SCENARIO_NOOUT_ALWAYS &&
+               teller->result->simulated_ns - judge_mirror(teller->judge, volume)->since <
+                   pool->retire_after_ns) {
+        report_add(text, "; all data still has a copy, and Ceph marks an OSD out only after %s",
+                   report_time(pool->retire_after_ns, figure));
+    }
+}
+
 static void tell_offline(const struct teller *teller, uint32_t volume)
 {
     const struct judge_mirror *mirror = judge_mirror(teller->judge, volume);
@@ -63,6 +96,9 @@ static void tell_offline(const struct teller *teller, uint32_t volume)
     report_add(&text, ": %s", reasons[reason]);
     if (offline_ns - mirror->spent_ns[reason] >= SIM_S) {
         report_add(&text, " for %s of that time", report_time(mirror->spent_ns[reason], figure));
+    }
+    if (mirror->health == POOL_BELOW_MIN_SIZE) {
+        add_outlook(&text, teller, volume);
     }
     teller_say_as(teller, &text,
                   (struct sentence_traits){is_still ? HARM_STILL_DOWN : HARM_INTERRUPTION,

@@ -195,6 +195,7 @@ static void tell_job_failover(const struct teller *teller, uint32_t vm,
         return;
     }
 
+    report_add_lag_cause(&text, teller->result, vm, failover);
     const sim_time every_ns = teller->scenario->vms[vm].replica.second.every_ns;
     if (failover->lost < every_ns / 2) {
         report_add(&text, "; a failure just before a sync would lose %s",

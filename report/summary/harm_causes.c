@@ -5,6 +5,7 @@
 #include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_mirrors.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_storage_pauses.h"
 #include "checks/judge/values.h"
 #include "language/hosts/scenario_clusters.h"
@@ -22,6 +23,7 @@
 #include "language/vms/scenario_vms.h"
 #include "records/words/value_words.h"
 #include "report/cluster/late_lease.h"
+#include "report/cluster/lost_votes.h"
 #include "report/report_plug.h"
 #include "report/summary/name_list.h"
 #include "report/summary/report_faults.h"
@@ -270,8 +272,33 @@ static void add_fault(struct report_text *text, const struct run_result *result,
     }
 }
 
+void harm_cause_add_item(struct report_text *text, const struct run_result *result, uint32_t index)
+{
+    const struct scenario_item *item = &result->scenario->timeline[index];
+    if (item_acts_as_fault(item)) {
+        add_fault(text, result, index);
+    } else if (action_of(item)->subject != NULL) {
+        report_add(text, "of ");
+        action_of(item)->subject(text, result->scenario, item);
+    } else {
+        report_add(text, "of a '%s' order", scenario_action_word(item->kind));
+    }
+}
+
+/* Returns whether another fault has prolonged a stall. A mirror that is offline also changes when an
+ * earlier fault ends, which prolongs nothing. */
+static bool has_later_fault(const struct run_result *result, const struct lack_interval *stall)
+{
+    const uint32_t later = stall->prolonged.item;
+    return later != SIM_NONE && later != stall->cause.item && stall->cause.item != SIM_NONE &&
+           item_role_of(&result->scenario->timeline[later]) == ITEM_BREAKS &&
+           (stall->prolonged.reason != BY_OFFLINE_VOLUME ||
+            judge_action_start(result->judge, later) >
+                judge_action_start(result->judge, stall->cause.item));
+}
+
 /* Appends the fault or the maintenance behind a stall. The words for a missing coordinator name its
- * node already. */
+ * node already, which is enough unless another fault follows. */
 static void add_item_of_stall(struct report_text *text, const struct run_result *result,
                               const struct lack_interval *stall)
 {
@@ -281,8 +308,9 @@ static void add_item_of_stall(struct report_text *text, const struct run_result 
         item->kind == SCENARIO_MAINTENANCE) {
         report_add(text, ", during the %s", scenario_action_word(item->kind));
     } else if (item_acts_as_fault(item) &&
-               !(stall->awaited.kind == AWAITED_COORDINATOR && item->kind == SCENARIO_FAULT &&
-                 fault_has_part(&item->action.fault.machines, coordinator))) {
+               (has_later_fault(result, stall) || stall->awaited.kind != AWAITED_COORDINATOR ||
+                item->kind != SCENARIO_FAULT ||
+                !fault_has_part(&item->action.fault.machines, coordinator))) {
         report_add(text, ", because ");
         add_fault(text, result, stall->cause.item);
     }
@@ -299,7 +327,9 @@ static void add_other_loss(struct report_text *text, const struct run_result *re
         report_add(text, is_earlier ? ", and earlier " : ", and ");
         add_fault(text, result, lack->prolonged.item);
     } else if (action_of(item)->subject != NULL) {
-        report_add(text, ", after ");
+        const bool had_ended =
+            judge_item(result->judge, lack->prolonged.item)->ended_at <= lack->from;
+        report_add(text, had_ended ? ", after " : ", during ");
         action_of(item)->subject(text, result->scenario, item);
     } else {
         report_add(text, ", during the %s", scenario_action_word(item->kind));
@@ -318,8 +348,7 @@ static struct harm_cause cause_of_stall(const struct run_result *result,
     const bool went_offline = stall->prolonged.reason == BY_OFFLINE_VOLUME;
     if (cause.lead.length > 0 && stall->prolonged.reason == BY_MISSING_COPY) {
         add_other_loss(&cause.lead, result, stall);
-    } else if (cause.lead.length > 0 && !went_offline && stall->prolonged.item != SIM_NONE &&
-               item_role_of(&scenario->timeline[stall->prolonged.item]) == ITEM_BREAKS) {
+    } else if (cause.lead.length > 0 && has_later_fault(result, stall)) {
         report_add(&cause.lead, ", and then ");
         add_fault(&cause.lead, result, stall->prolonged.item);
     }
@@ -480,6 +509,22 @@ struct report_text harm_reason_text(const struct run_result *result,
     return text;
 }
 
+/* Appends why the replica of a VM that stays down was critical before the VM stopped, if it was. */
+static void add_failed_replica(struct report_text *text, const struct run_result *result,
+                               const struct lack_interval *down)
+{
+    const struct scenario_vm *vm = &result->scenario->vms[down->subject.index];
+    const struct judge_replica *replica = judge_replica(result->judge, down->subject.index);
+    for (uint32_t i = 0; replica != NULL && !down->has_ended && i < vm->replica.site_count; i++) {
+        const struct judge_status *status = &replica->sites[i].status[0];
+        if (replica->sites[i].node == down->node && status->known && status->at < down->from &&
+            status->health == REPLICA_CRITICAL) {
+            report_add(text, ", when the replica of %s was already critical (%s)", vm->label.shown,
+                       status->why);
+        }
+    }
+}
+
 void harm_cause_add(struct report_text *text, const struct run_result *result,
                     const struct lack_record *lacks, const struct lack_interval *worst)
 {
@@ -508,6 +553,10 @@ void harm_cause_add(struct report_text *text, const struct run_result *result,
         if (worst->prolonged.reason == BY_BROKEN_STORAGE && worst->cause.reason != BY_CLUSTER) {
             report_add(text, ", and a fault of the storage %s the restart",
                        worst->has_ended ? "delayed" : "prevented");
+        }
+        if (worst->cause.reason == BY_HOST_OFF || worst->cause.reason == BY_HOST_FROZEN) {
+            lost_votes_add_delay(text, result, worst);
+            add_failed_replica(text, result, worst);
         }
     }
 }

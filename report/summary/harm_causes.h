@@ -38,6 +38,9 @@ bool harm_has_later_stop(const struct lack_interval *down);
 /* Returns both causes of a downtime as a clause that can stand alone, such as "hv1 lost power". */
 struct report_text harm_reason_text(const struct run_result *result,
                                     const struct lack_interval *down);
+/* Appends what completes "because" for a fault or an order, such as "hv1 lost power" or "of the patch
+ * of prod". */
+void harm_cause_add_item(struct report_text *text, const struct run_result *result, uint32_t index);
 /* Appends the cause of an incident to its sentence. */
 void harm_cause_add(struct report_text *text, const struct run_result *result,
                     const struct lack_record *lacks, const struct lack_interval *worst);

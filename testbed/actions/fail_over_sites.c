@@ -262,6 +262,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
                 failover->both_ran_until == SIM_NEVER ? " and still did at the end" : "",
                 judge_failover_lost_writes(failover) ? ", and the loss includes that time" : "");
         }
+        report_add_lag_cause(&text, teller->result, order->vm, failover);
 
         bool lost = judge_failover_lost_writes(failover);
         traits = (struct sentence_traits){lost ? HARM_LOST_DATA : HARM_INTERRUPTION,

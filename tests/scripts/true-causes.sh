@@ -115,3 +115,41 @@ says 'db had no disk for [^;]* because pve3 lost power, after the shutdown of pv
 ask night.yaml '{at: 10s, fault: {disk: pve4/disk1, dead: true}}, {at: 40s, fault: {link: pve2/ceph, down: true}},
     {at: 50s, fault: {machine: [pve1, pve3], crash: true}}' "${pool[@]}" --set 'clusters.lab.volumes.rbd.min-size=1'
 denies 'and earlier pve4/disk1'
+ask night.yaml "{at: 10s, shut-down: {machine: pve2, for: 1min}}, $second" "${pool[@]}"
+says 'db had no disk for [^;]* because pve3 lost power, during the reboot of pve2'
+
+# ---- a volume that ends below `min-size` says whether its data still has a copy ----
+pool+=(--set clusters.lab.volumes.rbd.mirror=2 --set end.at=30s)
+ask night.yaml '{at: 10s, fault: {disk: pve1/disk1, dead: true}}' "${pool[@]}"
+says 'all data still has a copy'
+ask night.yaml '{at: 10s, fault: {disk: pve1/disk1, dead: true}}, {at: 15s, fault: {disk: [pve2/disk1, pve3/disk1], dead: true}}' "${pool[@]}"
+says 'all copies of some data are on drives that have failed' && says 'because pve1/disk1 was dead, and then pve2/disk1 and pve3/disk1 were dead'
+
+# ---- a stall that begins with the loss of a coordinator names the fault that prolongs it ----
+ask paths.yaml '{at: 10s, fault: {machine: hv1, crash: true}}, {at: 20s, fault: {machine: array, crash: true}}' --set end.at=50s
+says 'db had no disk for [^;]* because hv1 lost power, and then array lost power'
+
+# ---- a quorum that two faults have taken names both, and a witness is missed only once there is a leader ----
+ask witness.yaml '{at: 10s, fault: {machine: share, crash: true}}, {at: 12s, fault: {machine: hv1, crash: true, for: 30s}}' \
+    --set 'clients={share: {nics: [lan]}}' --set clusters.prod.witness=share --verbose
+says 'prod had no quorum [^;]*, because share lost power, and because hv1 lost power'
+says 'because hv1 lost power \(prod had no quorum for [^;]* of that time\)'
+says 'prod noticed at [^;]* that it could not reach its witness share'
+
+# ---- a loss of writes says what had held the replica back ----
+cat >replica.yaml <<'END'
+networks: {wan: 100Mbit/s}
+nodes: {a: {memory: 1GiB, nics: [wan], disks: [10GiB]}, b: {memory: 1GiB, nics: [wan], disks: [10GiB]}}
+vms:
+  db: {node: a, memory: 1MiB, disks: [64MiB], guest: {ledgers: [{every: 2s}]}, replica: {to: b, every: 30s, first-copy: done}}
+end: {at: 3min}
+END
+disaster='{at: 140s, fault: {machine: a, crash: true}}, {at: 150s, fail-over: {vm: db, to: replica, how: unplanned}}'
+ask replica.yaml "{at: 40s, fault: {between: a, and: b, partition: true}}, $disaster"
+says 'the replica had fallen behind because a and b could not reach each other'
+ask replica.yaml "{at: 35s, replicate: {vm: db, do: pause}}, {at: 50s, fault: {link: b/wan, down: true, for: 3s}}, $disaster"
+says 'the replica had fallen behind because replication was paused'
+ask replica.yaml "{at: 40s, fault: {between: a, and: b, partition: true, for: 35s}}, $disaster"
+says 'lost the last' && denies 'fallen behind'
+ask replica.yaml "{at: 40s, fault: {disk: b/disk1, dead: true}}, $disaster"
+says 'because a lost power, when the replica of db was already critical \(b refuses'
