@@ -18,22 +18,36 @@
 /* Who can have brought a cause about. */
 enum origin {
     FROM_ANYTHING,      /* B3 */
+    FROM_STATE,         /* B6 */
     FROM_FAULT,         /* B2 */
     FROM_EARLIER_FAULT, /* The damage outlasts its fault, so B1 does not apply. */
     FROM_CONFIGURATION, /* B2 */
 };
 
 static const enum origin origins[CAUSES] = {
-    [CAUSE_TIMEOUT] = FROM_FAULT,           [CAUSE_STORAGE_TIMEOUT] = FROM_FAULT,
-    [CAUSE_CONNECTION_LOST] = FROM_FAULT,   [CAUSE_IO_ERROR] = FROM_FAULT,
-    [CAUSE_NODE_LOST] = FROM_FAULT,         [CAUSE_NOT_FENCED] = FROM_FAULT,
-    [CAUSE_INTERRUPTED] = FROM_FAULT,       [CAUSE_NODE_DOWN] = FROM_FAULT,
-    [CAUSE_NO_QUORUM] = FROM_FAULT,         [CAUSE_UNREACHABLE] = FROM_FAULT,
-    [CAUSE_STORAGE_OFFLINE] = FROM_FAULT,   [CAUSE_STALLED] = FROM_FAULT,
-    [CAUSE_VM_LOST] = FROM_FAULT,           [CAUSE_NO_REDUNDANCY] = FROM_FAULT,
-    [CAUSE_BAD_DATA] = FROM_EARLIER_FAULT,  [CAUSE_DAMAGED] = FROM_EARLIER_FAULT,
-    [CAUSE_NO_MEMORY] = FROM_CONFIGURATION, [CAUSE_LIMIT] = FROM_CONFIGURATION,
-    [CAUSE_NOT_FOUND] = FROM_CONFIGURATION, [CAUSE_INCOMPATIBLE] = FROM_CONFIGURATION,
+    [CAUSE_TIMEOUT] = FROM_FAULT,
+    [CAUSE_STORAGE_TIMEOUT] = FROM_FAULT,
+    [CAUSE_CONNECTION_LOST] = FROM_FAULT,
+    [CAUSE_IO_ERROR] = FROM_FAULT,
+    [CAUSE_NODE_LOST] = FROM_FAULT,
+    [CAUSE_NOT_FENCED] = FROM_FAULT,
+    [CAUSE_INTERRUPTED] = FROM_FAULT,
+    [CAUSE_NO_QUORUM] = FROM_FAULT,
+    [CAUSE_UNREACHABLE] = FROM_FAULT,
+    [CAUSE_STORAGE_OFFLINE] = FROM_FAULT,
+    [CAUSE_STALLED] = FROM_FAULT,
+    [CAUSE_VM_LOST] = FROM_FAULT,
+    [CAUSE_NO_REDUNDANCY] = FROM_FAULT,
+    [CAUSE_BAD_DATA] = FROM_EARLIER_FAULT,
+    [CAUSE_DAMAGED] = FROM_EARLIER_FAULT,
+    [CAUSE_BUSY] = FROM_STATE,
+    [CAUSE_IN_USE] = FROM_STATE,
+    [CAUSE_SWITCHED_OFF] = FROM_STATE,
+    [CAUSE_WRONG_STATE] = FROM_STATE,
+    [CAUSE_NO_MEMORY] = FROM_CONFIGURATION,
+    [CAUSE_LIMIT] = FROM_CONFIGURATION,
+    [CAUSE_NOT_FOUND] = FROM_CONFIGURATION,
+    [CAUSE_INCOMPATIBLE] = FROM_CONFIGURATION,
 };
 
 /* Returns whether the item `index` is a fault that has met something, and began by `until`. */
@@ -41,7 +55,7 @@ static bool has_struck(const struct judge *judge, uint32_t index, sim_time until
 {
     const struct scenario_item *item = &judge_scenario(judge)->timeline[index];
     const sim_time at = judge_action_start(judge, index);
-    return item_role_of(item) == ITEM_BREAKS && at != SIM_NEVER && at <= until &&
+    return item_role_of(item) == ITEM_BREAKS && !item->of_state && at != SIM_NEVER && at <= until &&
            (item->kind != SCENARIO_FAULT || fault_has_met(judge, index));
 }
 
@@ -96,8 +110,27 @@ static bool hits_shared_part(const struct scenario_item *fault)
     return false;
 }
 
-/* Returns whether the fault has acted on the item's parts, or has made its VM lack something (B3). */
-static bool has_hit(const struct uncovered *uncovered, uint32_t fault, uint32_t index)
+/* Returns whether the fault has made the item's VM lack something while the item was under way. */
+static bool has_harmed(const struct uncovered *uncovered, uint32_t fault, uint32_t index)
+{
+    const struct judge_item *facts = judge_item(uncovered->run->judge, index);
+    const uint32_t vm = item_target_vm(&uncovered->run->scenario->timeline[index]);
+    const struct lack_record own =
+        lack_record_of(&uncovered->record, (struct lack_subject){SUBJECT_VM, vm});
+    for (uint32_t i = 0; i < own.count; i++) {
+        /* An outage that the order itself has begun has the fault as its second cause. */
+        const struct lack_interval *lack = &own.items[i];
+        if ((lack->cause.item == fault || lack->prolonged.item == fault) &&
+            lack->from <= facts->ended_at && lack->until >= facts->started_at) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the fault has acted on the item's parts, or has harmed its VM (B3, B6). */
+static bool has_hit(const struct uncovered *uncovered, uint32_t fault, uint32_t index,
+                    enum origin origin)
 {
     const struct scenario *scenario = uncovered->run->scenario;
     const struct scenario_item *item = &scenario->timeline[index];
@@ -116,15 +149,8 @@ static bool has_hit(const struct uncovered *uncovered, uint32_t fault, uint32_t 
                               ? facts->migration.from_node
                               : judge_vm(uncovered->run->judge, vm)->node;
     try_part(&aim, (struct scenario_part){SCENARIO_NODE, node});
-    const struct lack_record own =
-        lack_record_of(&uncovered->record, (struct lack_subject){SUBJECT_VM, vm});
-    for (uint32_t i = 0; i < own.count; i++) {
-        /* An outage that the order itself has begun has the fault as its second cause. */
-        const struct lack_interval *lack = &own.items[i];
-        aim.hits |= (lack->cause.item == fault || lack->prolonged.item == fault) &&
-                    lack->from <= facts->ended_at && lack->until >= facts->started_at;
-    }
-    return aim.hits;
+    const bool is_about_vm = origin == FROM_STATE && facts->outcome == OUTCOME_REFUSED;
+    return (aim.hits && !is_about_vm) || has_harmed(uncovered, fault, index);
 }
 
 static bool has_met_cancel(const struct judge *judge, const struct judge_item *order)
@@ -158,7 +184,7 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
         }
         if (origin == FROM_EARLIER_FAULT ||
             (lasts_until(judge, i, facts->started_at) &&
-             (origin == FROM_FAULT || has_hit(uncovered, i, index)))) {
+             (origin == FROM_FAULT || has_hit(uncovered, i, index, origin)))) {
             return true;
         }
     }
