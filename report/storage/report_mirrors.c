@@ -1,5 +1,5 @@
 /* report/storage/report_mirrors.c - mirrored volumes in the report: how long they lacked a copy, and their repairs. */
-#include "base/quantity.h"
+#include "checks/judge/expectations/unrest.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_clusters.h"
@@ -59,10 +59,7 @@ static void add_outlook(struct report_text *text, const struct teller *teller, u
         report_add(text, lacks_only_failed_drives(teller, cluster)
                              ? "; all copies of some data are on drives that have failed"
                              : "; some data has no current copy in reach");
-    } else if (pool->retire_after_ns != QUANTITY_ABSENT &&
-               pool->ceph.noout != SCENARIO_NOOUT_ALWAYS &&
-               teller->result->simulated_ns - judge_mirror(teller->judge, volume)->since <
-                   pool->retire_after_ns) {
+    } else if (teller->result->simulated_ns < unrest_marked_out_by(teller->judge, volume)) {
         report_add(text, "; all data still has a copy, and Ceph marks an OSD out only after %s",
                    report_time(pool->retire_after_ns, figure));
     }

@@ -121,9 +121,13 @@ says 'db had no disk for [^;]* because pve3 lost power, during the reboot of pve
 # ---- a volume that ends below `min-size` says whether its data still has a copy ----
 pool+=(--set clusters.lab.volumes.rbd.mirror=2 --set end.at=30s)
 ask night.yaml '{at: 10s, fault: {disk: pve1/disk1, dead: true}}' "${pool[@]}"
-says 'all data still has a copy'
+says '^UNKNOWN .*may yet have recovered.*all data still has a copy'
 ask night.yaml '{at: 10s, fault: {disk: pve1/disk1, dead: true}}, {at: 15s, fault: {disk: [pve2/disk1, pve3/disk1], dead: true}}' "${pool[@]}"
-says 'all copies of some data are on drives that have failed' && says 'because pve1/disk1 was dead, and then pve2/disk1 and pve3/disk1 were dead'
+says '^FAIL .*all copies of some data are on drives that have failed' && says 'because pve1/disk1 was dead, and then pve2/disk1 and pve3/disk1 were dead'
+# The default end awaits the recovery.
+grep -v '^end:' night.yaml >open.yaml
+ask open.yaml '{at: 10s, fault: {disk: pve1/disk1, dead: true}}' --set clusters.lab.volumes.rbd.mirror=2 --set clusters.lab.pool.retire-after=90s
+says '^PASS although db had no disk'
 
 # ---- a stall that begins with the loss of a coordinator names the fault that prolongs it ----
 ask paths.yaml '{at: 10s, fault: {machine: hv1, crash: true}}, {at: 20s, fault: {machine: array, crash: true}}' --set end.at=50s

@@ -1,12 +1,14 @@
 /* checks/judge/expectations/unrest.c - finds what is unsettled in a world. */
 #include "checks/judge/expectations/unrest.h"
 
+#include "base/quantity.h"
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/storage/judge_disks.h"
+#include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_volumes.h"
 #include "language/expression/expectation_reads.h"
@@ -339,6 +341,36 @@ sim_time unrest_timers_end(const struct judge *judge)
         latest = max_i64(latest, timer_end_of(judge, vm));
     }
     return latest;
+}
+
+sim_time unrest_marked_out_by(const struct judge *judge, uint32_t volume)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct judge_mirror *mirror = judge_mirror(judge, volume);
+    if (mirror->health != POOL_BELOW_MIN_SIZE || mirror->copies == 0) {
+        return 0;
+    }
+    const struct scenario_cluster *cluster =
+        &scenario->clusters[scenario->volumes[volume]->cluster];
+    const struct scenario_pool *pool = &cluster->pool;
+    if (pool->retire_after_ns == QUANTITY_ABSENT || pool->ceph.noout == SCENARIO_NOOUT_ALWAYS) {
+        return 0;
+    }
+
+    member_set serving = 0;
+    bool has_lost_drive = false;
+    for (uint32_t i = 0; i < pool->disks.count; i++) {
+        const uint32_t disk = pool->disks.items[i].index;
+        const enum pool_drive_state state = judge_drive_state(judge, disk);
+        has_lost_drive |= state == POOL_DRIVE_MISSING || state == POOL_DRIVE_FAILED;
+        if (state == POOL_DRIVE_CURRENT) {
+            serving |=
+                member_set_of(scenario_member_of(cluster, scenario->disks[disk]->machine.index));
+        }
+    }
+    return has_lost_drive && member_set_size(serving) >= scenario->volumes[volume]->min_size
+               ? mirror->since + pool->ceph.longest_silence_ns + pool->retire_after_ns
+               : 0;
 }
 
 /* ---- VMs on their way back ---- */

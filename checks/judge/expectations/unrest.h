@@ -38,6 +38,9 @@ sim_time unrest_noticed_by(const struct judge *judge);
 /* Returns the instant at which the last running timer of a cluster stops a VM, or 0 if none runs. Such
  * a timer runs for a VM whose cluster has no quorum, and for one that is paused for its storage. */
 sim_time unrest_timers_end(const struct judge *judge);
+/* Returns the instant by which Ceph will have marked out the OSDs whose loss keeps a volume below
+ * `min-size`, or 0 if no recovery on the other OSDs could follow. */
+sim_time unrest_marked_out_by(const struct judge *judge, uint32_t volume);
 /* Returns the instant until which a VM that is down may still be on its way back, or 0 if none is
  * down. It follows from the waits that the scenario describes, such as `isolation`, `boot-time` and a
  * volume's `retry-after`. It moves on while VMs start one after the other, but only a finite time

@@ -222,10 +222,25 @@ static bool is_fenced_for_good(const struct judge *judge, const struct lack_inte
            !is_kept_by_cluster(&judge_scenario(judge)->vms[vm]);
 }
 
+/* Returns whether a volume is offline, and Ceph has yet to begin its recovery. */
+static bool awaits_recovery(const struct judge *judge, const struct lack_interval *lack)
+{
+    if (lack->cause.reason != BY_OFFLINE_VOLUME) {
+        return false;
+    }
+    const struct scenario_part volume = lack->subject.kind == SUBJECT_VOLUME
+                                            ? run_service_part(lack->subject)
+                                            : scenario_find(judge_scenario(judge), lack->part);
+    return judge_now(judge) < unrest_marked_out_by(judge, volume.index);
+}
+
 static bool may_end_unforeseen(const struct judge *judge, const struct lack_interval *lack)
 {
     if (is_fenced_for_good(judge, lack)) {
         return false;
+    }
+    if (awaits_recovery(judge, lack)) {
+        return true;
     }
 
     sim_time since = lack->from;

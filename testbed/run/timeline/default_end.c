@@ -36,7 +36,7 @@ struct ending {
     bool is_complete;
     bool has_unrest; /* The copy has seen a reaction, or a VM that waits for a disk. */
     sim_time at;
-    sim_time timers_end;                     /* The result of unrest_timers_end. */
+    sim_time timers_end;                     /* The end of the last timer that runs (D6). */
     uint32_t stopped_vm;                     /* The result of find_stopped_vm. */
     bool awaits_return;                      /* The result of uncovered_awaits_return. */
     struct judge_expectation expectations[]; /* The flags of outlook_forecast follow them. */
@@ -178,6 +178,9 @@ static void judge_copy(void *context, void *result)
     run_judge_end(run);
     ending->at = run_now(run);
     ending->timers_end = unrest_timers_end(judge);
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        ending->timers_end = max_i64(ending->timers_end, unrest_marked_out_by(judge, i));
+    }
     ending->stopped_vm = find_stopped_vm(judge, first_end);
     ending->has_unrest |= has_unrest(judge) || has_awaited_work(judge);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
