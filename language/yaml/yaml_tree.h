@@ -7,7 +7,8 @@
  *  Y2. The keys of a mapping are scalars, and no two of them are equal.
  *  Y3. A plain scalar means the same to YAML 1.1 and 1.2 readers: `on`, `no`, `1:30`, `0o10`, `1_000`, `1e3`, `2010-01-01`
  *      and their like are errors unless quoted. `<<` is an error, tags are errors.
- *  Y4. Memory is bounded: at most YAML_TREE_BYTES_MAX of text, YAML_TREE_NODES_MAX nodes after aliases are copied in, and
+ *  Y4. Memory is bounded: a file has at most YAML_TREE_BYTES_MAX, and a resolved text four times as much. With its aliases
+ *      copied in, a text has at most YAML_TREE_NODES_MAX nodes and one more for every 8 bytes, in
  *      YAML_TREE_DEPTH_MAX levels. An alias becomes a copy of what its anchor names, with the places of the original.
  *  Y5. The tree of one text holds nodes of other sources once `--set` or `extends` has put them there; places stay right
  *      because each carries its source.
