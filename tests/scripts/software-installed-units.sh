@@ -56,11 +56,13 @@ timeline:
   - {when: starts.end, as: cut, fault: {machine: db, reboot: true, for: 100ms}}
   - {when: cut.end and db.ready, as: last, exec: {vm: db, run: "logger -p auth.info probe && sleep 1 && grep -q probe /var/log/auth.log && nft list table inet wall >&2 && mount -o vers=3,nolock db:/var/lib/share /mnt && cat /mnt/file"}}
 end: {when: last.end}
+# The first kill strikes all services, and these two have no process.
+accept: [empty-unit/nfs-server, empty-unit/wall]
 expect: [back.start > brief.start + 2s, held.status == 0, starts.value == 3, last.value == 7]
 END
 build_images units.yaml
 expect_run 0 units.yaml
-expect_guest_caveats ''
+expect_guest_caveats 'empty-unit/nfs-server empty-unit/wall'
 
 while IFS='|' read -r unit said; do
     printf '%s\n' 'extends: host.yaml' "vms: {db: {guest: {services: {it: {unit: $unit}}}}}" 'end: {when: null, at-most: null, at: 12s}' \
