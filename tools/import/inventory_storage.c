@@ -2,7 +2,6 @@
 #include "tools/import/inventory.h"
 
 #include <ctype.h>
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 #include <strings.h>
@@ -98,9 +97,14 @@ static void guess_data(struct inventory *inventory, struct inventory_vm *vm)
 /* Returns whether a path of Windows lies outside ClusterStorage, on a drive that one host has mounted. */
 static bool is_on_host_drive(const char *path)
 {
-    const int flags = FNM_NOESCAPE | FNM_CASEFOLD | FNM_EXTMATCH;
-    return path != NULL && fnmatch("@([a-z]:\\|\\\\[?]\\Volume{)*", path, flags) == 0 &&
-           fnmatch("?:\\ClusterStorage*", path, flags) != 0;
+    static const char volume[] = "\\\\?\\Volume{";
+    static const char shared[] = ":\\ClusterStorage";
+    if (path == NULL) {
+        return false;
+    }
+    const bool has_letter = isalpha((unsigned char)path[0]) && strncmp(path + 1, ":\\", 2) == 0;
+    return has_letter ? strncasecmp(path + 1, shared, strlen(shared)) != 0
+                      : strncasecmp(path, volume, strlen(volume)) == 0;
 }
 
 /* Returns a key that is equal for all VMs that use the same disk file, or NULL if the disk is
