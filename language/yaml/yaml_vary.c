@@ -478,7 +478,7 @@ struct applying {
     uint32_t source_offset;
     const struct copied_directory *directories;
     const struct yaml_node *timeline; /* Of the original tree; may be NULL. */
-    uint32_t nodes; /* That `$` has brought in. */
+    uint32_t nodes;                   /* That `$` has brought in. */
     bool is_in_value;
     size_t bytes;   /* of texts and keys */
     bool too_large; /* A4: said, and no further copy is made */

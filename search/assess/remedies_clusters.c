@@ -159,7 +159,9 @@ static const struct scenario_cluster_network *spare_heartbeat_network(
             is_fit &=
                 nics_include(&scenario->nodes[cluster->nodes.items[k].index].nics, each->network);
         }
-        spare = is_fit ? each : spare;
+        if (is_fit) {
+            spare = each;
+        }
     }
     return has_lone ? spare : NULL;
 }
