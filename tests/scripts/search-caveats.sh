@@ -164,7 +164,8 @@ timeline:
 end: {when: w.end, at-most: 2min} # A search's full checkup waits a minute for the lost values.
 accept: [wrong-answers/w] # The stand-in forgets its values when it is killed.
 YAML
-    expect_exit 0 "${fuzz[@]}" full.yaml --runs 8 --faults clock --max-faults 1 --json r.json
+    # Only a plan whose own fault spares that time shows it, and the first eight have none.
+    expect_exit 0 "${fuzz[@]}" full.yaml --runs 12 --faults clock --max-faults 1 --json r.json
     expect_exit 0 jq -e "[.scenarios[0].caveats[] | select(.name == \"needs-restart/w\")] | length == $count" r.json
 
     # A finding does not hide this caveat.
