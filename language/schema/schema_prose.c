@@ -335,8 +335,8 @@ const char *const schema_prose_limits[] = {
     ("| any file that is read from a pipe | size | 64 MiB, or the limit for that kind of file "
      "if it is lower |"),
     "| scenario | nesting | 64 levels |",
-    "| | keys and values, with aliases and `$` expanded | 200,000, and one more for every 8 bytes "
-    "of the file |",
+    ("| | keys and values, with aliases and `$` expanded | 200,000, and one more for every 8 bytes "
+     "of the file |"),
     "| | text, with aliases and `$` expanded | 16 MiB |",
     "| | values, with ranges expanded | 1,000,000 |",
     "| | keys in a map | 10,000 |",
