@@ -95,7 +95,8 @@ void world_free_backups(struct world *world)
 
 uint32_t world_backup_new_id(struct world *world)
 {
-    return scenario_item_capacity(world->scenario) + world->backups->id_count++;
+    /* It is above the number of any item, and the same however many items a fork will add. */
+    return (UINT32_C(1) << 30) + world->backups->id_count++;
 }
 
 struct world_backup *world_backup_begin(struct world *world, uint32_t id,

@@ -138,6 +138,7 @@ Test(branches, a_forked_plan_has_the_hash_of_its_run_from_time_0)
     cr_expect_gt(compare_plans("scenarios/fuzz/migration.yaml", 6), 15);
     cr_expect_gt(compare_plans("scenarios/fuzz/two-nodes.yaml", 8), 10);
     cr_expect_gt(compare_plans("scenarios/fuzz/local-snapshots.yaml", 8), 10);
+    cr_expect_gt(compare_plans("scenarios/fuzz/vm-backups.yaml", 64), 0);
     glob_t files = {0};
     if (getenv("ORRERY_TEST_LONG") != NULL) {
         cr_assert_eq(glob("scenarios/fuzz/*.yaml", 0, NULL, &files), 0);
