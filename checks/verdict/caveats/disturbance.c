@@ -177,7 +177,10 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
         return true;
     }
 
-    const enum origin origin = has_ended ? origins[facts->cause] : FROM_ANYTHING;
+    enum origin origin = has_ended ? origins[facts->cause] : FROM_ANYTHING;
+    if (origin == FROM_FAULT && uncovered->run->scenario->state_item_count > 0) {
+        origin = FROM_ANYTHING; /* What was broken from the start can have such an effect too. */
+    }
     for (uint32_t i = 0; i < uncovered->run->scenario->item_count; i++) {
         if (origin == FROM_CONFIGURATION || !has_struck(judge, i, facts->ended_at)) {
             continue;

@@ -6,8 +6,9 @@
  *
  *  B1. A fault counts only if it has met something, and was in force during the item or shortly before.
  *      What is broken at the start is no such fault.
- *  B2. Any such fault explains a cause that only faults bring about, such as a lost connection. No fault
- *      explains one that lies in the configuration, such as a lack of memory.
+ *  B2. Any such fault explains a cause that only faults bring about, such as a lost connection, unless
+ *      hardware was broken from the start. No fault explains one that lies in the configuration, such as a
+ *      lack of memory.
  *  B3. Any other cause, and an item that has not ended, needs a fault that has acted on the item's parts.
  *  B4. An order with failed steps, such as a drain, is disturbed only if each of them is.
  *  B5. No fault explains an order that was told to fail, or for one of whose VMs the cluster has recorded
