@@ -22,7 +22,7 @@ from table import CI_TIERS, TABLE, WHOLE_TREE, Row, seconds, write_figures
 
 TEST_CPU_SECONDS = 500
 CI_WARM_SECONDS = 2400
-CI_COLD_SECONDS = 3600
+CI_COLD_SECONDS = 3200
 CI_CORES = 2
 # The queue is assumed to keep the cores this busy. The last row of a run shows what it reached.
 BUSY_SHARE = 0.95
