@@ -9,4 +9,4 @@
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 follow_tutorial ../guides/testing/qemu.md
 expect_files migration.html twice.orr 'findings/*/plan.yaml'
-grep -q '>The migration of guest from host1 to host2 took' migration.html || fail 'the report does not begin with the migration'
+grep -q '"lead">The last of .*migrations of guest, this one from host1 to host2, took' migration.html || fail 'the report does not begin with the migration'
