@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define BLOCKS_AT        (114u << 20)
+#define BLOCKS_AT        (418u << 20)
 #define SMALL_CODE_BYTES (8u << 20) /* The code space with X86_TRANSLATE_SCRAMBLED. */
 
 /* Far more than one block can take. */
@@ -21,6 +21,7 @@
 
 _Static_assert(JIT_GATE_BYTES + JIT_EXITS * sizeof(struct jit_exit) < BLOCKS_AT,
                "exits end before blocks");
+_Static_assert(JIT_PAGES <= UINT16_MAX && JIT_CONTENTS <= UINT16_MAX, "their indices have 16 bits");
 _Static_assert(sizeof(struct jit_cache) + BLOCKS_AT + JIT_CODE_BYTES <= JIT_CACHE_BYTES, "K2");
 
 static void *reserve(size_t bytes, int rights)

@@ -13,18 +13,20 @@
 #include "cpu/x86/translator/emitter.h"
 #include "mmu/address.h"
 
-#define JIT_CACHE_BYTES (328u << 20)
-#define JIT_CODE_BYTES  (136u << 20)
-#define JIT_CONTENTS    12288u
-#define JIT_PAGES       24576u
-#define JIT_ENTRIES     (1u << 20)
-#define JIT_EXITS       (7u << 19)
+/* The code of a whole cluster has to fit into two thirds of each table (jit_hints.h H4), or every plan of a
+ * search translates it again. Only the parts that are used take memory. */
+#define JIT_CACHE_BYTES (1280u << 20)
+#define JIT_CODE_BYTES  (512u << 20)
+#define JIT_CONTENTS    65535u
+#define JIT_PAGES       65535u
+#define JIT_ENTRIES     (4u << 20)
+#define JIT_EXITS       (13u << 20)
 #define JIT_STUB_BYTES  10u
 #define JIT_GATE_BYTES  4096u
 
 #define JIT_BLOCK_INSTRUCTIONS 32u
 #define JIT_PAGE_BUCKETS       64u
-#define JIT_CONTENT_BUCKETS    8192u
+#define JIT_CONTENT_BUCKETS    16384u
 #define JIT_COUNTERS           (1u << 18)
 
 struct jit_content {

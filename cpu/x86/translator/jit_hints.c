@@ -6,10 +6,10 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define HINTS_MAX    (1U << 21)
-#define SIGHTINGS    (1U << 22)
-#define PAGE_SLOTS   (1U << 17)
-#define EXIT_BUCKETS (1U << 18)
+#define HINTS_MAX    (1U << 23)
+#define SIGHTINGS    (1U << 24)
+#define PAGE_SLOTS   (1U << 18)
+#define EXIT_BUCKETS (1U << 20)
 
 /* The values of a sighting, besides the identities of forks. */
 #define UNSEEN 0U
