@@ -314,6 +314,27 @@ static bool share_lun(const struct scenario *scenario, uint32_t a, uint32_t b)
     return share;
 }
 
+static uint32_t count_peers(const struct scenario *scenario, uint32_t victim)
+{
+    uint32_t count = 0;
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        count += vm != victim && servers_are_peers(scenario, vm, victim);
+    }
+    return count;
+}
+
+/* Returns whether a VM that no fault strikes has a disk, as a server of files or objects does. */
+static bool has_spared_storage(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].disk_count > 0 &&
+            scenario_guest_has_spared(&scenario->vms[vm].guest)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint32_t ending_period(const struct scenario *scenario, uint32_t victim, enum fault_class sort)
 {
     const uint32_t healthy = find_healthy(scenario, victim, SIM_NONE);
@@ -325,16 +346,8 @@ uint32_t ending_period(const struct scenario *scenario, uint32_t victim, enum fa
     if (share_lun(scenario, victim, healthy)) {
         return are_hosts && scenario->vms[victim].disk_count == 1 ? 0 : SELDOM_EVERY;
     }
-    return are_hosts && sort == FAULT_CLASS_KILL ? SELDOM_EVERY : 1;
-}
-
-static uint32_t count_peers(const struct scenario *scenario, uint32_t victim)
-{
-    uint32_t count = 0;
-    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        count += vm != victim && servers_are_peers(scenario, vm, victim);
-    }
-    return count;
+    const bool may_lack_copy = has_spared_storage(scenario) && count_peers(scenario, victim) == 0;
+    return may_lack_copy || (are_hosts && sort == FAULT_CLASS_KILL) ? SELDOM_EVERY : 1;
 }
 
 /* Returns whether the VM's node can lose power without stopping another VM. */

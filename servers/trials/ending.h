@@ -30,8 +30,8 @@
  *      rules that let all servers be down. Only oracles and expectations about data judge it, because no
  *      system promises to answer while all its servers are down.
  *  N8. It also needs a harmed copy. Hosts of guests have none if they share a LUN and have no second disk.
- *      The harm is doubtful if other servers share a LUN, or if only the services of a host were killed.
- *      One such plan in four gets the ending. */
+ *      The harm is doubtful if other servers share a LUN, if only the services of a host were killed, or if
+ *      the server has no peer while a spared VM may keep the data. One such plan in four gets the ending. */
 #ifndef ORRERY_SEARCH_ENDING_H
 #define ORRERY_SEARCH_ENDING_H
 
