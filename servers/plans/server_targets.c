@@ -4,7 +4,10 @@
  *  G1. Plans are expensive, so injection points are kept from round to round. Each targeted fault uses the
  *      least-tried pair of fault kind and point kind; faults tried at the same call and object count too.
  *  G2. A few plans with faults are traced too, and one targeted fault in four goes to a kind of point that
- *      only these plans have seen, which belongs to a recovery. */
+ *      only these plans have seen, which belongs to a recovery.
+ *  G3. Errors and power cuts have most to destroy at a sync. The more often the synced file changes, the
+ *      more likely it holds the workload's data, and the sooner they are tried there. The first try takes
+ *      the latest sample, by which the most has been acknowledged. */
 #include "search/fuzz/plans/segment_targets.h"
 #include "search/fuzz/plans/strategy.h"
 #include "servers/plans/server_fault_kinds.h"
@@ -28,7 +31,7 @@ struct point_kind {
     struct point_kind *next;
     struct point_kind *family; /* The first kind with the same call and object. */
     bool is_recovery;          /* The kind was seen only after a fault. */
-    bool syncs_data;           /* It syncs a file that a service was seen to change. */
+    uint64_t synced_changes;   /* How often the file that it syncs was seen to change (G3). */
     uint32_t number;           /* In the order of discovery. */
     uint32_t tries[GUEST_FAULT_KINDS], family_tries[GUEST_FAULT_KINDS];
     uint64_t times_seen, times_targeted;
@@ -41,7 +44,8 @@ struct point_kind {
 struct server_targets {
     struct point_kind *kinds;
     uint32_t kind_count;
-    uint64_t chosen; /* The faults at calls so far. */
+    uint64_t chosen;              /* The faults at calls so far. */
+    uint64_t synced_changes_most; /* It is at least 1. */
     struct segment_targets *segments;
 };
 
@@ -100,38 +104,63 @@ static void learn_point(void *state, struct server_round *round, const struct dr
 
 /* ---- faults ---- */
 
-/* Marks the kinds that sync a file for which some kind makes changes. */
-static void mark_data_syncs(struct server_targets *targets)
+static void count_synced_changes(struct server_targets *targets)
 {
+    targets->synced_changes_most = 1;
     for (struct point_kind *kind = targets->kinds; kind != NULL; kind = kind->next) {
         const struct injection_point *sync = &kind->samples[0].point;
+        kind->synced_changes = 0;
         for (const struct point_kind *other = targets->kinds;
-             other != NULL && sync->effect == EFFECT_SYNC && !kind->syncs_data;
-             other = other->next) {
+             other != NULL && sync->effect == EFFECT_SYNC; other = other->next) {
             const struct injection_point *change = &other->samples[0].point;
-            kind->syncs_data =
-                change->effect == EFFECT_CHANGE && strcmp(change->kind, sync->kind) == 0;
+            if (change->effect == EFFECT_CHANGE && strcmp(change->kind, sync->kind) == 0) {
+                kind->synced_changes += other->times_seen;
+            }
         }
+        targets->synced_changes_most = MAX(targets->synced_changes_most, kind->synced_changes);
     }
+}
+
+static bool threatens_data(const struct point_kind *kind, enum guest_fault_kind fault_kind)
+{
+    return kind->synced_changes > 0 &&
+           (fault_kind == GUEST_FAULT_ERROR || fault_kind == GUEST_FAULT_POWER_CUT);
+}
+
+/* Returns the sample for the next try of this fault kind. */
+static const struct sample *take_sample(struct point_kind *kind, enum guest_fault_kind fault_kind)
+{
+    const uint64_t count = MIN(kind->times_seen, SAMPLES);
+    if (!threatens_data(kind, fault_kind) || kind->tries[fault_kind] > 0) {
+        return &kind->samples[kind->times_targeted++ % count];
+    }
+
+    const struct sample *latest = kind->samples;
+    for (const struct sample *each = kind->samples; each < kind->samples + count; each++) {
+        latest = each->point.at > latest->point.at ? each : latest;
+    }
+    return latest;
 }
 
 /* Returns the rank of a fault kind at a kind of point, with a random factor. A lower rank is
  * tried sooner, but 0 is never tried. */
-static uint64_t draw_rank(struct server_round *round, const struct point_kind *kind,
-                          enum guest_fault_kind fault_kind)
+static uint64_t draw_rank(const struct server_targets *targets, struct server_round *round,
+                          const struct point_kind *kind, enum guest_fault_kind fault_kind)
 {
     uint64_t jitter = JITTER_MIN + round_draw(round, JITTER_SPAN);
     uint32_t priority = guest_fault_priority(&kind->samples[0].point, fault_kind);
     uint32_t tries =
         (RANK_TRIES_WEIGHT * kind->tries[fault_kind]) + kind->family->family_tries[fault_kind];
 
-    /* Few points are syncs of data, and these faults have most to destroy there. */
-    const bool is_urgent = kind->syncs_data &&
-                           (fault_kind == GUEST_FAULT_ERROR || fault_kind == GUEST_FAULT_POWER_CUT);
+    const uint64_t most = targets->synced_changes_most;
+    const bool is_urgent = threatens_data(kind, fault_kind);
     if (is_urgent && fault_kind == GUEST_FAULT_POWER_CUT) {
         tries /= POWER_CUTS_AT_SYNC;
     }
-    return jitter * priority * (1 + tries) * (is_urgent ? 1 : 2);
+
+    /* By G3, the rank at a sync of data is between a quarter and a half of that of another point. */
+    const uint64_t weight = is_urgent ? (2 * most) - kind->synced_changes : 4 * most;
+    return jitter * priority * (1 + tries) * weight;
 }
 
 /* Writes the draft of the best next targeted fault to `out` (G1). `is_recovery` selects the
@@ -149,7 +178,7 @@ static bool choose_targeted_fault(struct server_targets *targets, struct server_
             continue;
         }
         for (enum guest_fault_kind fault_kind = 0; fault_kind < GUEST_FAULT_KINDS; fault_kind++) {
-            uint64_t rank = draw_rank(round, kind, fault_kind);
+            uint64_t rank = draw_rank(targets, round, kind, fault_kind);
             if (rank > 0 && rank < best_rank) {
                 best = kind;
                 best_rank = rank;
@@ -161,8 +190,7 @@ static bool choose_targeted_fault(struct server_targets *targets, struct server_
         return false;
     }
 
-    const struct sample *sample =
-        &best->samples[best->times_targeted++ % MIN(best->times_seen, SAMPLES)];
+    const struct sample *sample = take_sample(best, out->targeted.guest_fault_kind);
     out->targeted.variant = best->number + best->tries[out->targeted.guest_fault_kind]++;
     best->family->family_tries[out->targeted.guest_fault_kind]++;
     out->parent = sample->tracing_run;
@@ -178,7 +206,7 @@ static void add_targeted_faults(void *state, struct server_round *round, uint32_
     struct server_targets *targets = state;
     uint32_t traces_left = round->may_trace && round->rules->faults_max > 1 ? TRACED_FAULTS : 0;
     struct draft draft;
-    mark_data_syncs(targets);
+    count_synced_changes(targets);
     segment_targets_begin_round(targets->segments, share, traces_left > 0);
     for (; segment_targets_next(targets->segments, &draft); share--) {
         round_add(round, draft);

@@ -242,6 +242,63 @@ Test(servers, targeted_faults_begin_with_the_first_random_plans)
     cr_expect_gt(targeted, drawn);
 }
 
+#define SYNCED_FILES 12U
+#define BUSY_FILE    5U
+#define BUSY_CHANGES 12U
+
+/* Returns whether the first round with targeted faults has an error at the sync of the file that
+ * changes most. Each other file changes once. */
+static bool begins_at_busy_file(uint64_t seed)
+{
+    struct injection_point points[(2 * SYNCED_FILES) + BUSY_CHANGES];
+    for (uint32_t i = 0; i < COUNT(points); i++) {
+        const bool is_sync = i < SYNCED_FILES;
+        const uint32_t file = i < 2 * SYNCED_FILES ? i % SYNCED_FILES : BUSY_FILE;
+        points[i] = (struct injection_point){.at = 2 * SIM_S,
+                                             .guest_call = is_sync,
+                                             .effect = is_sync ? EFFECT_SYNC : EFFECT_CHANGE,
+                                             .kind = {(char)('a' + file)}};
+    }
+
+    const struct worlds worlds = {0};
+    struct plan_rules seeded = rules;
+    seeded.seed = seed;
+    struct schedule *schedule = schedule_new(&seeded, &worlds, 1);
+    bool has_targeted = false, has_hit = false;
+    while (!has_targeted) {
+        uint32_t count = 0;
+        const struct draft *const *drafts = schedule_round(schedule, &count);
+        for (uint32_t i = 0; i < count; i++) {
+            const struct draft *each = drafts[i];
+            if (each->step == DRAFT_TARGETED_FAULT) {
+                has_targeted = true;
+                has_hit |= each->targeted.guest_fault_kind == GUEST_FAULT_ERROR &&
+                           each->targeted.point.effect == EFFECT_SYNC &&
+                           each->targeted.point.kind[0] == 'a' + BUSY_FILE;
+            } else if (each->traces_calls) {
+                schedule_learn(schedule, each,
+                               &(struct lesson){.has_passed = true,
+                                                .window = &settled_window,
+                                                .points = (const void *)points,
+                                                .point_count = COUNT(points)});
+            }
+        }
+    }
+    schedule_free(schedule);
+    return has_hit;
+}
+
+Test(servers, errors_begin_at_the_sync_of_the_file_that_changes_most)
+{
+    enum { SEEDS = 40 };
+    uint32_t hits = 0;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        hits += begins_at_busy_file(seed);
+    }
+    /* By chance alone, the round's few faults would meet that file with a third of the seeds. */
+    cr_expect_gt(hits, SEEDS * 3 / 4);
+}
+
 /* ---- repeated findings ---- */
 
 static struct plan plan_of(bool is_settled, const char *row, const char *other_row)
