@@ -1,8 +1,9 @@
 """Lets kvm-guest.py compare the registers of the guest's devices and processors with their values at its start.
 
 The guest does not configure its devices again after its boot, so only a migration can change these registers.
-All ranges of ports and of device memory that Linux lists are read, the configuration of each PCI device, and each MSR that answers.
-A register has to keep its value unless EXCEPTIONS has a row for it. If you give the guest a device, you may need a further row.
+All ranges of ports and of device memory that Linux lists are read, the registers behind the selectors of WINDOWS, the
+configuration of each PCI device, and each MSR that answers. A register has to keep its value unless EXCEPTIONS or CHANGING_BITS
+has a row for it. If you give the guest a device, you may need a further row.
 
 A register that is lost gets its value after a reset. So the guest first writes other values where Linux has left that one.
 """
@@ -11,13 +12,16 @@ import mmap
 import os
 import struct
 import time
+from collections.abc import Callable, Iterator
 
 RANGE_BYTES = 0x180  # So much of each range is read. The last timer of the HPET ends below that.
 WORD_BYTES = 4
 ALL = range(RANGE_BYTES)
 PORTS, MEMORY, CONFIGURATION, MSRS = "the ports", "the memory", "the PCI configuration", "the MSRs"
+SELECTED = "the registers behind a selector"
 PCI_DEVICES, PROCESSORS = "/sys/bus/pci/devices", "/dev/cpu"
 READ_PORT = bytes.fromhex("89fa ec c3")  # mov edx, edi; in al, dx; ret
+WRITE_PORT = bytes.fromhex("89fa 89f0 ee c3")  # mov edx, edi; mov eax, esi; out dx, al; ret
 
 MSR_BYTES = 8
 # These ranges are tried: the architectural MSRs, those of KVM, and those of AMD.
@@ -48,30 +52,56 @@ EXCEPTIONS = (
     # These are no registers of a device.
     (MEMORY, ("System RAM", "Kernel ", "Reserved", "reserved", "ACPI ", "System ROM", "Video ROM", "Adapter ROM", "PCI Bus", "pnp "), ALL),
     (PORTS, ("PCI Bus", "pnp "), ALL),
-    # KVM emulates these, and Orrery compares them at the hand-over.
-    (MEMORY, ("IOAPIC", "Local APIC"), ALL),
-    (PORTS, ("pic", "timer"), ALL),
+    # The guest reads its local APIC through the MSRs. The first port of a PIC has the lines that ask for an interrupt.
+    (MEMORY, ("Local APIC",), ALL),
+    (PORTS, ("pic",), (0,)),
     # These show whichever register was chosen last.
-    (PORTS, ("PCI conf", "rtc", "QEMU0002", "fw_cfg", "dma1", "dma2"), ALL),
+    (MEMORY, ("IOAPIC",), ALL),
+    (PORTS, ("PCI conf", "rtc", "timer", "QEMU0002", "fw_cfg", "dma1", "dma2"), ALL),
     # Reading takes data or an interrupt away from the driver.
     (PORTS, ("keyboard",), ALL),
-    (PORTS, ("serial",), (0, 2)),
+    (PORTS, ("serial",), (0,)),
     (PORTS, ("virtio",), (19,)),
     # This word has the generation of a modern virtio device's configuration, which counts the changes.
     (MEMORY, ("virtio",), (0x14,)),
-    # These count time. The first port of PM1a_EVT_BLK has the overflow of PM_TMR.
+    # These count time.
     (MEMORY, (HPET,), (HPET_COUNTER, HPET_COUNTER + WORD_BYTES)),
     (PORTS, ("ACPI PM_TMR",), ALL),
-    (PORTS, ("ACPI PM1a_EVT_BLK",), (0,)),
     # These are the TSC and its deadline, the local APIC's interrupts in progress and timer, and the bases of the running thread.
     (MSRS, ("processor",), (0x10, 0x6E0, 0x80A, *range(0x810, 0x831), 0x838, 0x839, *range(0xC0000100, 0xC0000103))),
     # QEMU 7.2 does lose DE_CFG, in which Linux asks an AMD processor to let LFENCE serialize.
     (MSRS, ("processor",), (0xC0011029,)),
 )
 
+# Some devices show a register in a window only after its number has been written to a selector. Each row has a space, the
+# beginning of a range's name, the offsets of the selector and of the window, and the numbers.
+WINDOWS = (
+    (MEMORY, "IOAPIC", 0x00, 0x10, range(0x40)),
+    # The numbers are read-back commands, each of which asks for the status of one channel of the PIT.
+    *((PORTS, "timer0", 3, channel, (0xE0 | 2 << channel,)) for channel in range(3)),
+    # These are the alarm, the settings and the CMOS memory. The others count time, or lose their value when they are read.
+    (PORTS, "rtc", 0, 1, (1, 3, 5, 0x0A, 0x0B, *range(0x0D, 0x80))),
+)
+
+# Each row has a space, the beginning of a range's name, offsets or numbers of registers, and their bits that change by themselves.
+CHANGING_BITS = (
+    (PORTS, "ACPI PM1a_EVT_BLK", (0,), 0x01),  # The overflow of PM_TMR.
+    (PORTS, "serial", (2,), 0x0F),  # The pending interrupt.
+    (SELECTED, "IOAPIC", range(0x10, 0x40, 2), 0x5000),  # An interrupt that is on its way, or in service.
+    (SELECTED, "timer0", range(0x100), 0xC0),  # The output, and whether the count has been loaded.
+    (SELECTED, "rtc", (0x0A,), 0x80),  # An update of the time in progress.
+)
+
+# Linux never uses these registers. The rows are those of CHANGING_BITS without the bits.
+SPARE_REGISTERS = ((PORTS, "serial", (7,)), (PORTS, "dma page reg", range(1, 16)), (SELECTED, "rtc", range(0x70, 0x80)))
+
 
 def is_compared(space: str, name: str, offset: int) -> bool:
     return not any(space == where and name.startswith(names) and offset in offsets for where, names, offsets in EXCEPTIONS)
+
+
+def find_row(table: tuple[tuple, ...], space: str, name: str, offset: int) -> tuple | None:
+    return next((row for row in table if space == row[0] and name.startswith(row[1]) and offset in row[2]), None)
 
 
 def read_text(path: str) -> str:
@@ -143,10 +173,67 @@ def write_debug_registers(address: int) -> None:
 
 
 def describe_register(space: str, name: str, offset: int) -> str:
+    if space == SELECTED:
+        return f"register {offset:#x} of {name}"
     if space != MSRS:
         return f"offset {offset:#x} in {space} of {name}"
     meaning = next((f" ({meaning})" for meaning, msrs in MSR_NAMES.items() if offset in msrs), "")
     return f"MSR {offset:#x}{meaning} of {name}"
+
+
+class Ports:
+    """Reads and writes a range of ports, as a memoryview does with memory."""
+
+    code = mmap.mmap(-1, mmap.PAGESIZE, prot=mmap.PROT_READ | mmap.PROT_WRITE | mmap.PROT_EXEC)
+    code.write(READ_PORT + WRITE_PORT)
+    code_address = ctypes.addressof(ctypes.c_char.from_buffer(code))
+    read_port = ctypes.CFUNCTYPE(ctypes.c_uint8, ctypes.c_uint16)(code_address)
+    write_port = ctypes.CFUNCTYPE(None, ctypes.c_uint16, ctypes.c_uint8)(code_address + len(READ_PORT))
+
+    def __init__(self, start: int) -> None:
+        self.start = start
+
+    def __getitem__(self, offset: int) -> int:
+        return int(self.read_port(self.start + offset))
+
+    def __setitem__(self, offset: int, value: int) -> None:
+        self.write_port(self.start + offset, value)
+
+
+class Register:
+    """One element of a range. `selection` is the index of a selector and the number for it, if the register has one."""
+
+    def __init__(self, key: tuple[str, str, int], cells: Ports | memoryview, index: int, selection: tuple[int, int] | None = None) -> None:
+        self.key, self.cells, self.index, self.selection = key, cells, index, selection
+        row = find_row(CHANGING_BITS, *key)
+        self.steady_bits = ~row[3] if row is not None else ~0
+
+    def select(self) -> None:
+        if self.selection is not None:
+            self.cells[self.selection[0]] = self.selection[1]
+
+    def read(self) -> int:
+        self.select()
+        return self.cells[self.index] & self.steady_bits
+
+    def write(self, value: int) -> None:
+        self.select()
+        self.cells[self.index] = value
+
+
+def list_registers(space: str, path: str, open_range: Callable[[int], Ports | memoryview], cell_bytes: int) -> Iterator[Register]:
+    """Yields the registers of all ranges in /proc/ioports or /proc/iomem."""
+    for name, start, size in list_ranges(path):
+        offsets = [at for at in range(0, size, cell_bytes) if is_compared(space, name, at)]
+        windows = [row[2:] for row in WINDOWS if row[0] == space and name.startswith(row[1])]
+        if not offsets and not windows:
+            continue
+
+        cells, label = open_range(start), f"{name} at {start:#x}"
+        yield from (Register((space, label, at), cells, at // cell_bytes) for at in offsets)
+        for selector, window, numbers in windows:
+            for number in numbers:
+                yield Register((SELECTED, label, number), cells, window // cell_bytes, (selector // cell_bytes, number))
 
 
 class Devices:
@@ -155,19 +242,13 @@ class Devices:
     def __init__(self) -> None:
         if ctypes.CDLL(None).iopl(3) != 0:
             raise PermissionError("the kernel does not let the guest read ports")
-        self.code = mmap.mmap(-1, mmap.PAGESIZE, prot=mmap.PROT_READ | mmap.PROT_WRITE | mmap.PROT_EXEC)
-        self.code.write(READ_PORT)
-        code_address = ctypes.addressof(ctypes.c_char.from_buffer(self.code))
-        self.read_port = ctypes.CFUNCTYPE(ctypes.c_uint8, ctypes.c_uint16)(code_address)
+        self.listed = [*list_registers(PORTS, "/proc/ioports", Ports, 1), *list_registers(MEMORY, "/proc/iomem", map_words, WORD_BYTES)]
+        for register in self.listed:
+            if find_row(SPARE_REGISTERS, *register.key) is not None and register.read() == 0:
+                register.write(register.key[2])
+        self.timers = [map_words(start) for name, start, _ in list_ranges("/proc/iomem") if name.startswith(HPET)]
 
-        self.ports = [(f"{name} at {start:#x}", start, [at for at in range(size) if is_compared(PORTS, name, at)])
-                      for name, start, size in list_ranges("/proc/ioports")]
-        self.memories = []
-        for name, start, size in list_ranges("/proc/iomem"):
-            if offsets := [at for at in range(0, size, WORD_BYTES) if is_compared(MEMORY, name, at)]:
-                self.memories.append((f"{name} at {start:#x}", map_words(start), offsets))
-
-        write_debug_registers(code_address)
+        write_debug_registers(Ports.code_address)
         self.processors = []
         for number in os.listdir(PROCESSORS):
             name, file = f"processor {number}", os.open(f"{PROCESSORS}/{number}/msr", os.O_RDWR)
@@ -180,11 +261,7 @@ class Devices:
         self.clocks = self.read_clocks()
 
     def read_registers(self) -> dict[tuple[str, str, int], int]:
-        registers = {}
-        for name, start, offsets in self.ports:
-            registers.update({(PORTS, name, at): self.read_port(start + at) for at in offsets})
-        for name, words, offsets in self.memories:
-            registers.update({(MEMORY, name, at): words[at // WORD_BYTES] for at in offsets})
+        registers = {register.key: register.read() for register in self.listed}
         for name, msr_file, msrs in self.processors:
             registers.update({(MSRS, name, msr): read_msr(msr_file, msr) or 0 for msr in msrs})
         for address in os.listdir(PCI_DEVICES):
@@ -197,10 +274,9 @@ class Devices:
     def read_clocks(self) -> dict[str, float]:
         """Returns the seconds that each clock shows."""
         clocks = {"RTC": float(read_text("/sys/class/rtc/rtc0/since_epoch"))}
-        for name, words, _ in self.memories:
-            if name.startswith(HPET):
-                ticks = words[HPET_COUNTER // WORD_BYTES] + (words[HPET_COUNTER // WORD_BYTES + 1] << 32)
-                clocks[HPET] = ticks * words[HPET_PERIOD // WORD_BYTES] * FEMTOSECONDS
+        for words in self.timers:
+            ticks = words[HPET_COUNTER // WORD_BYTES] + (words[HPET_COUNTER // WORD_BYTES + 1] << 32)
+            clocks[HPET] = ticks * words[HPET_PERIOD // WORD_BYTES] * FEMTOSECONDS
         return clocks
 
     def check_registers(self) -> str:
