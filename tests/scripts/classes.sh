@@ -97,6 +97,10 @@ judges 0 disturbed-order/move "$move, {at: 8s, fault: {machine: hv3, crash: true
 far='{at: 9s, live-migrate: {vm: app, to: dr, storage: local}, as: move}'
 judges 4 failed-order/move "$far" --set nodes.dr.state=down --set end.at=2min
 judges 4 failed-order/move "$far, {at: 8s, fault: {machine: hv3, crash: true}}" --set 'nodes.dr.down-links=[lan]' --set end.at=2min
+slow=(--set 'nodes.dr.disks=[{size: 200GiB, latency: 1s, iops: 1}]' --set 'vms.app.disks=[{size: 64MiB, used: 8MiB}]' --set end.at=2min)
+for unrelated in '{machine: hv3, crash: true}' '{link: hv3/lan, delay: 1ms}'; do
+    judges 4 failed-order/move "$far, {at: 8s, fault: $unrelated}" "${slow[@]}"
+done
 judges 4 failed-order/move "$far, {at: 5s, backup: {vms: [app], to: vault, rate: 8Mbit/s}}, {at: 6s, fault: {link: lone/lan, delay: 1ms}}" \
     --set 'nodes.vault={memory: 1GiB, nics: [lan], disks: [9GiB]}' --set 'vms.app.disks=[{size: 64MiB, used: 8MiB, as: vhdx}]' --set end.at=1min
 judges 4 failed-order/away '{at: 9s, drain: hv1, as: away}, {at: 8s, fault: {link: hv1/lan, delay: 1ms}}' --set vms.db.migration=none --set end.at=1min

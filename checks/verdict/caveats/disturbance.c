@@ -11,33 +11,31 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/rules/fault_rules.h"
 #include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
 #include "rt/reason.h"
 
 /* Who can have brought a cause about. */
 enum origin {
     FROM_ANYTHING,      /* B3 */
     FROM_STATE,         /* B6 */
-    FROM_FAULT,         /* B2 */
+    FROM_CLUSTER,       /* B2 */
     FROM_EARLIER_FAULT, /* The damage outlasts its fault, so B1 does not apply. */
     FROM_CONFIGURATION, /* B2 */
 };
 
 static const enum origin origins[CAUSES] = {
-    [CAUSE_TIMEOUT] = FROM_FAULT,
-    [CAUSE_STORAGE_TIMEOUT] = FROM_FAULT,
-    [CAUSE_CONNECTION_LOST] = FROM_FAULT,
-    [CAUSE_IO_ERROR] = FROM_FAULT,
-    [CAUSE_NODE_LOST] = FROM_FAULT,
-    [CAUSE_NOT_FENCED] = FROM_FAULT,
-    [CAUSE_INTERRUPTED] = FROM_FAULT,
-    [CAUSE_NO_QUORUM] = FROM_FAULT,
-    [CAUSE_UNREACHABLE] = FROM_FAULT,
-    [CAUSE_STORAGE_OFFLINE] = FROM_FAULT,
-    [CAUSE_STALLED] = FROM_FAULT,
-    [CAUSE_VM_LOST] = FROM_FAULT,
-    [CAUSE_NO_REDUNDANCY] = FROM_FAULT,
+    [CAUSE_CONNECTION_LOST] = FROM_CLUSTER,
+    [CAUSE_IO_ERROR] = FROM_CLUSTER,
+    [CAUSE_NODE_LOST] = FROM_CLUSTER,
+    [CAUSE_NOT_FENCED] = FROM_CLUSTER,
+    [CAUSE_INTERRUPTED] = FROM_CLUSTER,
+    [CAUSE_NO_QUORUM] = FROM_CLUSTER,
+    [CAUSE_STORAGE_OFFLINE] = FROM_CLUSTER,
+    [CAUSE_VM_LOST] = FROM_CLUSTER,
+    [CAUSE_NO_REDUNDANCY] = FROM_CLUSTER,
     [CAUSE_BAD_DATA] = FROM_EARLIER_FAULT,
     [CAUSE_DAMAGED] = FROM_EARLIER_FAULT,
     [CAUSE_BUSY] = FROM_STATE,
@@ -78,6 +76,10 @@ struct aim {
 static void try_part(void *context, struct scenario_part part)
 {
     struct aim *aim = context;
+    if (part.kind == SCENARIO_VOLUME) { /* Any member may coordinate it. */
+        const uint32_t cluster = aim->scenario->volumes[part.index]->cluster;
+        try_part(aim, (struct scenario_part){SCENARIO_CLUSTER, cluster});
+    }
     if (part.kind == SCENARIO_CLUSTER) {
         const struct scenario_parts *nodes = &aim->scenario->clusters[part.index].nodes;
         for (uint32_t i = 0; i < nodes->count; i++) {
@@ -91,6 +93,21 @@ static void try_part(void *context, struct scenario_part part)
         aim->hits |=
             fault_has_part(&targets, part) ||
             (part.kind == SCENARIO_NODE && fault_concerns_machine(aim->scenario, fault, part));
+    }
+}
+
+/* Tries the nodes that take part in an order without being named in it: those with the VM's replicas, and
+ * with `in_cluster` the members of clusters. `vm` may be SIM_NONE. */
+static void try_unnamed_nodes(struct aim *aim, uint32_t vm, bool in_cluster)
+{
+    const struct scenario *scenario = aim->scenario;
+    const bool is_replicated = vm != SIM_NONE && scenario->vms[vm].replica.site_count > 0;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        const bool has_copy = is_replicated && (node == scenario->vms[vm].node ||
+                                                scenario_site_of(scenario, vm, node) != 0);
+        if (has_copy || (in_cluster && scenario->nodes[node].cluster != SIM_NONE)) {
+            try_part(aim, (struct scenario_part){SCENARIO_NODE, node});
+        }
     }
 }
 
@@ -128,7 +145,7 @@ static bool has_harmed(const struct uncovered *uncovered, uint32_t fault, uint32
     return false;
 }
 
-/* Returns whether the fault has acted on the item's parts, or has harmed its VM (B3, B6). */
+/* Returns whether the fault has acted on the item's parts, or has harmed its VM (B2, B3, B6). */
 static bool has_hit(const struct uncovered *uncovered, uint32_t fault, uint32_t index,
                     enum origin origin)
 {
@@ -141,6 +158,9 @@ static bool has_hit(const struct uncovered *uncovered, uint32_t fault, uint32_t 
                       .hits = item->kind != SCENARIO_EXEC &&
                               hits_shared_part(&scenario->timeline[fault])};
     item_each_part(item, try_part, &aim);
+    try_unnamed_nodes(&aim, vm,
+                      origin == FROM_CLUSTER &&
+                          (vm == SIM_NONE || scenario->vms[vm].cluster != SIM_NONE));
     if (vm == SIM_NONE) {
         return aim.hits;
     }
@@ -178,7 +198,7 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
     }
 
     enum origin origin = has_ended ? origins[facts->cause] : FROM_ANYTHING;
-    if (origin == FROM_FAULT && uncovered->run->scenario->state_item_count > 0) {
+    if (origin == FROM_CLUSTER && uncovered->run->scenario->state_item_count > 0) {
         origin = FROM_ANYTHING; /* What was broken from the start can have such an effect too. */
     }
     for (uint32_t i = 0; i < uncovered->run->scenario->item_count; i++) {
@@ -186,8 +206,7 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
             continue;
         }
         if (origin == FROM_EARLIER_FAULT ||
-            (lasts_until(judge, i, facts->started_at) &&
-             (origin == FROM_FAULT || has_hit(uncovered, i, index, origin)))) {
+            (lasts_until(judge, i, facts->started_at) && has_hit(uncovered, i, index, origin))) {
             return true;
         }
     }

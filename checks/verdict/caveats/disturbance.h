@@ -6,10 +6,11 @@
  *
  *  B1. A fault counts only if it has met something, and was in force during the item or shortly before.
  *      What is broken at the start is no such fault.
- *  B2. Any such fault explains a cause that only faults bring about, such as a lost connection, unless
- *      hardware was broken from the start. No fault explains one that lies in the configuration, such as a
- *      lack of memory.
- *  B3. Any other cause, and an item that has not ended, needs a fault that has acted on the item's parts.
+ *  B2. Among clustered VMs, a fault of any member explains a cause that members bring about for each
+ *      other, such as a lost quorum, unless hardware was broken from the start. No fault explains a cause
+ *      that lies in the configuration, such as a lack of memory.
+ *  B3. Any other cause, and an item that has not ended, needs a fault that has acted on the item's parts,
+ *      which include its VM's replicas. So does a time-out, since slow hardware and load also cause one.
  *  B4. An order with failed steps, such as a drain, is disturbed only if each of them is.
  *  B5. No fault explains an order that was told to fail, or for one of whose VMs the cluster has recorded
  *      only obstacles of the configuration.
