@@ -46,6 +46,7 @@ HPET, HPET_PERIOD, HPET_COUNTER = "HPET", 0x04, 0xF0
 FEMTOSECONDS = 1e-15
 CLOCK_TOLERANCE = 2  # Between two readings, a clock may seem so many times slower or faster than the guest's own.
 RTC_RESOLUTION_SECONDS = 1
+RTC_PORT, RTC_YEAR, DISTANT_YEAR = 0x70, 9, 0x60  # The year 2060, in binary-coded decimal.
 
 # Each row has a space, the beginnings of names of ranges in it, and the offsets that are not read.
 EXCEPTIONS = (
@@ -246,6 +247,8 @@ class Devices:
         for register in self.listed:
             if find_row(SPARE_REGISTERS, *register.key) is not None and register.read() == 0:
                 register.write(register.key[2])
+        # A clock that is lost shows the host's time, so the guest's must not.
+        Register((SELECTED, "rtc", RTC_YEAR), Ports(RTC_PORT), 1, (0, RTC_YEAR)).write(DISTANT_YEAR)
         self.timers = [map_words(start) for name, start, _ in list_ranges("/proc/iomem") if name.startswith(HPET)]
 
         write_debug_registers(Ports.code_address)
