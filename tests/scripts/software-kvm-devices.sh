@@ -22,4 +22,4 @@ expect_loss 'serial 3 1' 'offset 0x1 in the ports of serial at 0x3f8 changed fro
 expect_loss 'hpet 0 8' 'offset 0x10 in the memory of HPET .* changed from 0x[13] to 0x0'
 expect_loss 'mc146818rtc 112 1' 'register 0x70 of rtc.* changed from 0x70 to 0x0'
 expect_loss 'timer 16 8' "the guest's HPET has moved by "
-expect_loss 'mc146818rtc 205 8' "the guest's RTC has moved by "
+expect_loss 'mc146818rtc 205 8' 'register 0x32 of rtc.* changed from 0x20 to 0x19' # The year is 1970.
