@@ -101,8 +101,12 @@ def is_compared(space: str, name: str, offset: int) -> bool:
     return not any(space == where and name.startswith(names) and offset in offsets for where, names, offsets in EXCEPTIONS)
 
 
-def find_row(table: tuple[tuple, ...], space: str, name: str, offset: int) -> tuple | None:
-    return next((row for row in table if space == row[0] and name.startswith(row[1]) and offset in row[2]), None)
+def changing_bits(space: str, name: str, offset: int) -> int:
+    return sum(bits for where, start, offsets, bits in CHANGING_BITS if space == where and name.startswith(start) and offset in offsets)
+
+
+def is_spare(space: str, name: str, offset: int) -> bool:
+    return any(space == where and name.startswith(start) and offset in offsets for where, start, offsets in SPARE_REGISTERS)
 
 
 def read_text(path: str) -> str:
@@ -206,8 +210,7 @@ class Register:
 
     def __init__(self, key: tuple[str, str, int], cells: Ports | memoryview, index: int, selection: tuple[int, int] | None = None) -> None:
         self.key, self.cells, self.index, self.selection = key, cells, index, selection
-        row = find_row(CHANGING_BITS, *key)
-        self.steady_bits = ~row[3] if row is not None else ~0
+        self.steady_bits = ~changing_bits(*key)
 
     def select(self) -> None:
         if self.selection is not None:
@@ -245,7 +248,7 @@ class Devices:
             raise PermissionError("the kernel does not let the guest read ports")
         self.listed = [*list_registers(PORTS, "/proc/ioports", Ports, 1), *list_registers(MEMORY, "/proc/iomem", map_words, WORD_BYTES)]
         for register in self.listed:
-            if find_row(SPARE_REGISTERS, *register.key) is not None and register.read() == 0:
+            if is_spare(*register.key) and register.read() == 0:
                 register.write(register.key[2])
         # A clock that is lost shows the host's time, so the guest's must not.
         Register((SELECTED, "rtc", RTC_YEAR), Ports(RTC_PORT), 1, (0, RTC_YEAR)).write(DISTANT_YEAR)

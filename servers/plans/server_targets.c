@@ -137,7 +137,9 @@ static const struct sample *take_sample(struct point_kind *kind, enum guest_faul
 
     const struct sample *latest = kind->samples;
     for (const struct sample *each = kind->samples; each < kind->samples + count; each++) {
-        latest = each->point.at > latest->point.at ? each : latest;
+        if (each->point.at > latest->point.at) {
+            latest = each;
+        }
     }
     return latest;
 }
