@@ -14,6 +14,8 @@
 # "# NAME.yaml" is saved there under that name. A block marked `console checkout` runs a tool of the checkout, in the checkout.
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
+# shellcheck source=tests/lib/tools/progress-line.sh
+. tests/lib/tools/progress-line.sh
 orrery=$(realpath -m "${ORRERY:-build/orrery}")
 mode=${1:-check}
 shift
@@ -101,8 +103,7 @@ print_output() { # COMMAND LAST_LINE_SHOWN FENCE
     local folder=$scratch/examples
     [[ $3 == console ]] || folder=.
     (cd "$folder" && PATH=$scratch/prefix/bin:$PATH bash -c "$1") >"$scratch/output" 2>&1 </dev/null
-    # Lines of progress depend on the speed of the machine.
-    sed -i -E '/^orrery: ([0-9]+%: |(.* )?[0-9.]+ s simulated|at this pace |this run will fail: )/d' "$scratch/output"
+    sed -i -E "/$PROGRESS_LINE/d" "$scratch/output"
     sed -i -E "s,$scratch/prefix/(bin/../)?share/orrery/,,g" "$scratch/output"
     if [[ $2 == ... ]]; then
         sed '/^$/,$d' "$scratch/output"

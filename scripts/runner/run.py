@@ -171,6 +171,10 @@ class Run:
         if self.not_run:
             print(f"not run, because a build failed: {len(self.not_run)} steps")
         if failures := [name for name, outcome in self.outcomes.items() if outcome.failed]:
+            # A service for CI may show only the end of the output.
+            for name in failures:
+                for line in self.outcomes[name].failures[:1]:
+                    print(f"{name}: {line[:300]}")
             print(f"failed: {'; '.join(failures)}")
 
         skipped = sum(one.skipped for one in outcomes)

@@ -32,6 +32,23 @@ goldens say nothing|||exit 0|2|6 passed, 1 failed
 their JSON cannot be checked|||touch "$GOLDEN_JSON/a.json"; echo 7 passed, 0 failed|2|13 passed, 1 failed
 all is well||||0|6 passed, 0 failed
 CASES
+
+# The end of the output repeats why a step has failed.
+put tests/scripts/a.sh 'echo "FAIL a: wrong"'
+expect_exit 2 .ci/run
+[[ $(tail -n 3 "$scratch/out") == $'script a: FAIL a: wrong\nfailed: script a\n'* ]] || fail "the end is: $(tail -n 3 "$scratch/out")"
+put tests/scripts/a.sh ''
+
+# Standard error fails a script test, except for the lines that only a slow machine makes Orrery print.
+while IFS='|' read -r code line; do
+    expect_exit "$code" bash -c ". '$root/tests/lib/tools/script-test.sh'; echo '$line' >&2"
+done <<'CASES'
+1|orrery: a.yaml:3: something is wrong
+0|orrery: this run will fail: the oracle failed
+0|orrery: 41%: 4.1 of 10.0 s simulated in 30 s
+0|orrery: a.yaml: 8 plans, 0 failed, 1 finding after 31 s
+CASES
+
 closes 'one tier' 0 '2 passed, 0 failed' test-strict
 closes 'no tier' 2 '0 passed, 1 failed' tset
 

@@ -2,6 +2,7 @@
 #
 # A script test prints nothing when all holds, a line "FAIL ..." for what does not, and a line "SKIP ..." when what it needs is
 # not there. It exits with 1 if it has called `fail`, printed such a FAIL line or written to standard error, from whichever process.
+# Orrery's lines of progress are no failure.
 # One that ends without having run a check says that it is skipped. A check is a statement that can call `fail`.
 # It starts in the root of the tree, with
 #   $B         the build directory
@@ -13,6 +14,8 @@ test_first_folder=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit 1
 B=${B:-build}
 root=$PWD
+# shellcheck source=tests/lib/tools/progress-line.sh
+. tests/lib/tools/progress-line.sh
 scratch=$(mktemp -d) || exit 1
 test_state=$(mktemp -d) || exit 1
 test_folders=("$scratch" "$test_state") test_exit_trap=
@@ -30,7 +33,7 @@ watch_output() { # NAME PREFIX
     local line LC_ALL=C
     builtin trap '' HUP INT PIPE TERM
     while IFS= read -r line || [[ -n $line ]]; do
-        [[ $line == "$test_state" || $line != "$2"* ]] || : >"$test_state/failed"
+        [[ $line == "$test_state" || $line != "$2"* || $line =~ $PROGRESS_LINE ]] || : >"$test_state/failed"
         [[ $line == "$test_state" ]] || printf '%s\n' "${line%"$test_state"}"
         [[ $line != *"$test_state" ]] || break
     done
@@ -147,11 +150,10 @@ listens_at() { # UNIX-SOCKET
 
 # Runs a command, keeps both outputs in $scratch/out, and says when it exits otherwise than expected.
 expect_exit() { # CODE COMMAND...
-    local expected=$1 code=0
+    local expected=$1 code=0 began=$SECONDS
     shift
     "$@" >"$scratch/out" 2>&1 </dev/null || code=$?
-    # Whether a run prints this line of progress depends on the speed of the machine.
-    [[ $code != [15] ]] || sed -i '/^orrery: this run will fail: /d' "$scratch/out"
+    ((SECONDS == began)) || sed -i -E "/$PROGRESS_LINE/d" "$scratch/out"
     [[ $code -eq $expected ]] || fail "exit $code instead of $expected: $* ($(tail -n 3 "$scratch/out" | tr '\n' '|'))"
 }
 
