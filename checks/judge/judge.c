@@ -620,6 +620,11 @@ const struct judge_item *judge_item(const struct judge *judge, uint32_t item)
     return &judge->items[item];
 }
 
+void judge_note_failure_without_faults(struct judge *judge, uint32_t item)
+{
+    judge->items[item].fails_without_faults = true;
+}
+
 struct result judge_result(const struct judge *judge, uint32_t item)
 {
     const struct judge_item *own = &judge->items[item];

@@ -13,6 +13,7 @@ struct judge_item {
     enum order_outcome outcome;
     uint32_t cause;
     char how[192];
+    bool fails_without_faults; /* A control run has shown that. */
     struct judge_migration migration;
     bool is_listed_move;    /* The item is in the judge's list of open migrations. */
     struct judge_ping ping; /* Also used for requests: sent, answered, failed, gaps. */
@@ -38,6 +39,7 @@ struct judge_item {
 };
 
 const struct judge_item *judge_item(const struct judge *judge, uint32_t item);
+void judge_note_failure_without_faults(struct judge *judge, uint32_t item);
 
 /* Returns an action's result. Until the action has ended, the result is a success with an empty
  * message. */

@@ -584,7 +584,7 @@ static struct played play(struct run_arguments *a)
         run_interrupt(played.run);
     }
     played.state = run_status_go(played.run, a->run.scenario, a->quiet);
-    run_look_past_end(played.run);
+    run_examine_end(played.run);
     interrupted_run = NULL;
     for (uint32_t i = 0; i < a->volume_count; i++) {
         played.is_written &= volume_output_write(&a->volumes[i], played.run);

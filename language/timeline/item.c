@@ -40,6 +40,11 @@ enum item_role item_role_of(const struct scenario_item *item)
     return item->kind == SCENARIO_FAULT ? ITEM_BREAKS : ITEM_ORDERS;
 }
 
+bool item_is_injected(const struct scenario_item *item)
+{
+    return item_role_of(item) == ITEM_BREAKS && !item->of_state;
+}
+
 void item_each_part(const struct scenario_item *item, scenario_part_visitor *visit, void *context)
 {
     const struct schema_map *map = action_of(item)->map;

@@ -15,6 +15,8 @@ bool item_is_order(const struct scenario_item *item);
  * these roles, and the fuzzer uses it for faults. */
 enum item_role { ITEM_ORDERS, ITEM_BREAKS, ITEM_HEALS };
 enum item_role item_role_of(const struct scenario_item *item);
+/* Returns whether the item breaks something during the run, and does not describe the state at its start. */
+bool item_is_injected(const struct scenario_item *item);
 /* Calls `visit` for each part that the item names, except for lists of candidates that the order
  * chooses from. */
 void item_each_part(const struct scenario_item *item, scenario_part_visitor *visit, void *context);

@@ -278,7 +278,7 @@ static struct run *play(const struct run_summary_options *options, const struct 
         (void)run_go(run, SIM_NEVER);
     }
     if (options->go == NULL) {
-        run_look_past_end(run);
+        run_examine_end(run);
     }
     *good = run_finish(run, why, sizeof why);
     if (!*good) {

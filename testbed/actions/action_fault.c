@@ -39,7 +39,9 @@ static void start(struct timeline_item *item)
 {
     const struct scenario_fault *fault = timeline_arguments(item);
     struct sim *sim = item->timeline->world->sim;
-    fault_driver_start(item->timeline->faults, item->number);
+    if (!timeline_spares(item)) {
+        fault_driver_start(item->timeline->faults, item->number);
+    }
     if (fault->for_ns != QUANTITY_ABSENT) {
         sim_event_arm(sim, item->event, sim_now(sim) + fault->for_ns);
     }

@@ -132,7 +132,8 @@ static void start(struct timeline_item *item)
         return;
     }
     const struct vm_order order = {.flush_ns = power->flush_ns, .cause = item->cause, .item = item};
-    item->state = fault_driver_power(item->timeline->faults, power, order);
+    item->state =
+        timeline_spares(item) ? NULL : fault_driver_power(item->timeline->faults, power, order);
     if (item->state != NULL) {
         go_on(item);
     } else {

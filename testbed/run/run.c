@@ -26,6 +26,7 @@
 #include "sim/chance.h"
 #include "sim/planted.h"
 #include "sim/recording/recording_writer.h"
+#include "testbed/run/control_run.h"
 #include "testbed/run/observers/console_files.h"
 #include "testbed/run/observers/move_samples.h"
 #include "testbed/run/observers/run_judgements.h"
@@ -692,10 +693,13 @@ static bool passes_default_end(struct run *run)
     return later != SIM_NEVER;
 }
 
-void run_look_past_end(struct run *run)
+void run_examine_end(struct run *run)
 {
     if (run->driven == NULL && !run->has_met_default_end && timeline_can_resume(run->timeline)) {
         written_end_examine(run, &run->after_end);
+    }
+    if (!run->interrupted) {
+        control_run_mark_orders(run);
     }
 }
 
@@ -913,6 +917,11 @@ const struct run_result *run_result_of(const struct run *run)
 struct world *run_world(struct run *run)
 {
     return run->world;
+}
+
+const struct run_options *run_options_of(const struct run *run)
+{
+    return &run->options;
 }
 
 struct judge *run_judge(const struct run *run)

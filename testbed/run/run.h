@@ -130,6 +130,7 @@ const struct run_result *run_result_of(const struct run *run);
 /* What is being run; borrowed, and gone with run_finish. For tests that break it in ways no scenario can say. */
 struct world *run_world(struct run *run);
 struct judge *run_judge(const struct run *run);
+const struct run_options *run_options_of(const struct run *run);
 struct oracles *run_oracles(const struct run *run);
 /* Checkpoint hashes of the run; borrowed. */
 const uint64_t *run_checkpoints(struct run *run, uint32_t *count);

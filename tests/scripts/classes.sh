@@ -104,6 +104,23 @@ done
 judges 4 failed-order/move "$far, {at: 5s, backup: {vms: [app], to: vault, rate: 8Mbit/s}}, {at: 6s, fault: {link: lone/lan, delay: 1ms}}" \
     --set 'nodes.vault={memory: 1GiB, nics: [lan], disks: [9GiB]}' --set 'vms.app.disks=[{size: 64MiB, used: 8MiB, as: vhdx}]' --set end.at=1min
 judges 4 failed-order/away '{at: 9s, drain: hv1, as: away}, {at: 8s, fault: {link: hv1/lan, delay: 1ms}}' --set vms.db.migration=none --set end.at=1min
+
+# A fault that merely touches the parts of an order does not excuse what fails without it too.
+cat >needless.txt <<'END'
+patch: {cluster: prod, reboot: 1min}|clusters.prod.nodes=[hv1, hv2]|20min
+patch: {cluster: prod, reboot: 1min}|clusters.prod.nodes=[hv1, hv2]|1min
+live-migrate: {vm: db, to: hv3}|nodes={hv1..hv2: {memory: 1GiB, nics: [lan, san]}, hv3: {memory: 1GiB, nics: [lan, san], state: down}, lone: {memory: 1GiB, nics: [lan], disks: [200GiB]}}|2min
+END
+while IFS='|' read -r order setting end; do
+    for fault in '{link: hv2/lan, delay: 1ms}' '{link: hv2/san, down: true, for: 3s}' '{switch: san, crash: true, for: 1s}'; do
+        for trigger in 'at: 9s' 'when: blip.start, delay: 1s'; do
+            judges 4 failed-order/step "{at: 8s, fault: $fault, as: blip}, {$trigger, $order, as: step}" --set "$setting" --set "end.at=$end"
+        done
+    done
+done <needless.txt
+judges 0 disturbed-order/step '{at: 1s, fault: {machine: hv3, crash: true}}, {at: 30s, patch: {cluster: prod, reboot: 1min}, as: step}' --set end.at=40min
+judges 0 disturbed-order/move "$move, {at: 8s, power: {machine: hv3, do: crash}}"
+
 judges 0 '' "${move%\}}, outcome: refused}" --set vms.db.migration=none
 judges 4 unstarted-order/move "$move, {at: 1s, restart: {vm: app}}" --set end.at=8s
 

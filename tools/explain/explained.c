@@ -72,7 +72,7 @@ static struct recording *record(struct explained *explained, const struct scenar
     }
     run_use_cache_for(run, explained->path);
     (void)run_go(run, SIM_NEVER);
-    run_look_past_end(run);
+    run_examine_end(run);
     bool is_whole = run_finish(run, why, WHY_BYTES);
     run_free(run);
     return is_whole ? recording_open_bytes(explained->memory.bytes, explained->memory.length, why,

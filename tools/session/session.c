@@ -11,6 +11,7 @@
 #include "report/caveats/exact_run.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
+#include "testbed/run/control_run.h"
 #include "testbed/run/run_auto.h"
 #include "testbed/world/world.h"
 #include "tools/session/draft.h"
@@ -572,6 +573,7 @@ const struct run_result *session_finish(struct session *session)
     run_move_end(run, session->now + 1);
     while (run_go(run, SIM_NEVER) == RUN_GOES_ON) {
     }
+    control_run_mark_orders(run);
     take_finish(&session->take);
     return run_result_of(run);
 }
@@ -617,6 +619,7 @@ bool session_record(struct session *session, const char *path, struct report_tex
         return false;
     }
     bool is_whole = take_replay(&take, session, session->now + 1);
+    control_run_mark_orders(take.run);
     bool is_written = run_finish(take.run, message, sizeof message);
     if (!is_whole || !is_written) {
         report_add(why, "%s", is_written ? "the recording was stopped before its end" : message);

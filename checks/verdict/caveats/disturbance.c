@@ -53,7 +53,7 @@ static bool has_struck(const struct judge *judge, uint32_t index, sim_time until
 {
     const struct scenario_item *item = &judge_scenario(judge)->timeline[index];
     const sim_time at = judge_action_start(judge, index);
-    return item_role_of(item) == ITEM_BREAKS && !item->of_state && at != SIM_NEVER && at <= until &&
+    return item_is_injected(item) && at != SIM_NEVER && at <= until &&
            (item->kind != SCENARIO_FAULT || fault_has_met(judge, index));
 }
 
@@ -195,6 +195,9 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
     }
     if (has_ended && facts->cause == CAUSE_CANCELLED && has_met_cancel(judge, facts)) {
         return true;
+    }
+    if (facts->fails_without_faults) {
+        return false; /* B7 */
     }
 
     enum origin origin = has_ended ? origins[facts->cause] : FROM_ANYTHING;

@@ -44,8 +44,8 @@ sim_time default_end_later(struct run *run, struct report_text *hidden);
 /* Appends such a clause for a run that has just reached its written end (D5). An expectation that
  * no longer holds on the settled world comes first. */
 void written_end_examine(struct run *run, struct report_text *hidden);
-/* Calls written_end_examine, and keeps the clause for a caveat. A command that reports the verdict of a
- * whole scenario calls this between run_go and run_finish. */
-void run_look_past_end(struct run *run);
+/* Calls written_end_examine, whose clause it keeps for a caveat, and control_run_mark_orders. A command that
+ * reports the verdict of a whole scenario calls this between run_go and run_finish. */
+void run_examine_end(struct run *run);
 
 #endif

@@ -7,6 +7,7 @@
 #define ORRERY_TESTBED_TIMELINE_ITEM_H
 
 #include "language/timeline/action.h"
+#include "language/timeline/item.h"
 #include "records/results.h"
 #include "testbed/run/faults/fault_driver.h"
 #include "testbed/run/orders/delivery.h"
@@ -57,6 +58,7 @@ struct timeline {
     bool has_begun, end_armed, is_disarmed;
     bool awaits_items;     /* `after-last` does not begin before items have been added. */
     bool has_looked_ahead; /* an item has asked which others are yet to come */
+    bool spares_faults;    /* Injected faults do nothing (testbed/run/control_run.h). */
     bool spares_first;     /* See that key of `reseed`. */
     enum truth end_was;
     uint64_t news; /* The id of the last record about a migration's end or a machine's state. */
@@ -71,6 +73,11 @@ static inline const struct scenario_item *timeline_scenario_item(const struct ti
 static inline const void *timeline_arguments(const struct timeline_item *item)
 {
     return action_arguments(timeline_scenario_item(item));
+}
+
+static inline bool timeline_spares(const struct timeline_item *item)
+{
+    return item->timeline->spares_faults && item_is_injected(timeline_scenario_item(item));
 }
 
 /* Returns the action that carries out the item. A real run may substitute its own. */
