@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Measures whether four findings of the zoo tell harmless edits from their fixes, and lead `git bisect` to the right commit.
-# It prints the figures of docs/guides/testing/regressions.md.
+# Tests that four findings of the zoo tell harmless edits from their fixes, and lead `git bisect` to the right commit.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -39,7 +38,7 @@ build() {
 measure() { # EDIT FINDINGS
     edit "$1" && build
     orrery test "$2" --jobs 1 --json result.json >/dev/null
-    jq -r --arg edit "$1" '.runs[] | [$edit, .file, .verdict, (.cpu_seconds | ceil), .finding.evidence] | @tsv' result.json | tee -a table
+    jq -r --arg edit "$1" '.runs[] | [$edit, .file, .verdict, (.cpu_seconds | ceil), .finding.evidence] | @tsv' result.json >>table
     git checkout -q .
 }
 
@@ -50,13 +49,12 @@ for bug in "${bugs[@]}"; do
     [[ $bug != race ]] || world=(race.yaml --faults 'network,message')
     expect_exit 1 orrery fuzz "${world[@]}" --cell "bug=$bug" --jobs 1 --fail-fast --artifacts "$bug"
     cp "$(grep -l 'failure: .writes.lost' "$bug"/*/minimal.yaml)" "tests/$bug.yaml" || exit 1
-    grep -E '^finding|as: fuzz' "tests/$bug.yaml"
 done
 
 for name in "${edits[@]}"; do
     measure "$name" tests
 done
-! cut -f 3 table | grep -qx pass || fail 'a harmless edit passes as a fix'
+! cut -f 3 table | grep -qx pass || fail "a harmless edit passes as a fix: $(grep -w pass table)"
 (($(cut -f 3 table | grep -cx fail) >= 28)) || fail 'fewer than 28 of the 32 tests fail'
 
 for bug in "${bugs[@]}"; do
@@ -72,5 +70,4 @@ done
 sed -n '/^# bisect.sh/,/^```/{/^```/!p}' "$root/docs/guides/testing/regressions.md" >bisect.sh
 expect_exit 0 git bisect start HEAD HEAD~16
 expect_exit 0 git bisect run sh bisect.sh tests/race.yaml
-git bisect log | grep '^#'
-[[ $(git log -1 --format=%s refs/bisect/bad) == break-race ]] || fail 'git bisect blames another commit'
+[[ $(git log -1 --format=%s refs/bisect/bad) == break-race ]] || fail "git bisect blames another commit: $(git bisect log | tail -n 1)"
