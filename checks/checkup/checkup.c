@@ -266,8 +266,9 @@ static uint32_t choose_test_order(const struct checkup *c, const struct situatio
  * a test order that began at `started_at`. */
 static bool had_interference(const struct situation *s, uint32_t vm, sim_time started_at)
 {
-    for (const struct own_move *move = judge_own_moves(s->judge); move != NULL; move = move->next) {
-        if (move->vm == vm && move->request != 0 && move->ended >= started_at) {
+    for (const struct own_move *move = judge_own_moves_of(s->judge, vm); move != NULL;
+         move = move->next_of_vm) {
+        if (move->request != 0 && move->ended >= started_at) {
             return true;
         }
     }

@@ -444,8 +444,9 @@ static uint32_t order_for_node(const struct judge *judge, uint32_t node, sim_tim
 /* Returns the order for which the cluster was moving the VM at an instant, or SIM_NONE. */
 static uint32_t order_behind_move(const struct judge *judge, uint32_t vm, sim_time at)
 {
-    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        if (move->vm == vm && move->began <= at && move->ended >= at) {
+    for (const struct own_move *move = judge_own_moves_of(judge, vm); move != NULL;
+         move = move->next_of_vm) {
+        if (move->began <= at && move->ended >= at) {
             const uint32_t patch = judge_patch_of_move(judge, move);
             const bool empties =
                 move->reason == REASON_DRAIN || move->reason == REASON_HOST_SHUT_DOWN;

@@ -291,8 +291,9 @@ static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time th
         found |= scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm &&
                  m->arrived && m->started <= then && m->last_resumed_at == arrived;
     }
-    for (const struct own_move *m = judge_own_moves(teller->judge); m != NULL; m = m->next) {
-        found |= m->vm == vm && m->completed && m->began <= then && m->ended >= arrived;
+    for (const struct own_move *m = judge_own_moves_of(teller->judge, vm); m != NULL;
+         m = m->next_of_vm) {
+        found |= m->completed && m->began <= then && m->ended >= arrived;
     }
     return found;
 }

@@ -192,10 +192,9 @@ static uint32_t target_of_move_under_way(const struct teller *teller, uint32_t i
             }
         }
     }
-    for (const struct own_move *own = judge_own_moves(teller->judge); own != NULL;
-         own = own->next) {
-        if (own->vm == vm && own->completed && own->began < m->ended_at &&
-            own->ended > m->ended_at) {
+    for (const struct own_move *own = judge_own_moves_of(teller->judge, vm); own != NULL;
+         own = own->next_of_vm) {
+        if (own->completed && own->began < m->ended_at && own->ended > m->ended_at) {
             return own->to;
         }
     }

@@ -66,8 +66,9 @@ static bool is_migrating(const struct session *session, uint32_t vm)
             return true;
         }
     }
-    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        if (move->vm == vm && move->request != 0 && move->how == NULL) {
+    for (const struct own_move *move = judge_own_moves_of(judge, vm); move != NULL;
+         move = move->next_of_vm) {
+        if (move->request != 0 && move->how == NULL) {
             return true;
         }
     }
@@ -101,8 +102,9 @@ static json_t *migrations_of(const struct session *session, uint32_t vm)
                                                move->ended_at, move->resumed_at - move->paused_at));
         }
     }
-    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        if (move->vm == vm && move->completed && move->ended != SIM_NEVER) {
+    for (const struct own_move *move = judge_own_moves_of(judge, vm); move != NULL;
+         move = move->next_of_vm) {
+        if (move->completed && move->ended != SIM_NEVER) {
             json_array_append_new(
                 all, migration_of(scenario, move->from, move->to, move->ended, move->downtime));
         }

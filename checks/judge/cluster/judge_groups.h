@@ -87,7 +87,7 @@ const struct second_copy *judge_second_copies(const struct judge *judge);
 
 /* A migration that the cluster began by itself, or proposed. */
 struct own_move {
-    struct own_move *next;
+    struct own_move *next, *next_of_vm;
     uint32_t vm, from, to;
     enum group_reason reason;
     int64_t request; /* The migration's request number, or 0 if the move was only proposed. */
@@ -102,6 +102,8 @@ struct own_move {
     bool by_memory, measured;
 };
 const struct own_move *judge_own_moves(const struct judge *judge);
+/* Returns the first move of one VM, or NULL. `next_of_vm` leads to the later ones. */
+const struct own_move *judge_own_moves_of(const struct judge *judge, uint32_t vm);
 /* Returns the last such migration to or from the node that has this request number, or NULL. */
 struct own_move *judge_own_move(const struct judge *judge, int64_t request, uint32_t node);
 

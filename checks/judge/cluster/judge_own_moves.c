@@ -15,7 +15,7 @@ extern const struct facts facts_own_moves;
 struct vm_facts {
     struct state *state;
     uint32_t index;
-    struct own_move *move; /* The latest move, or NULL. */
+    struct own_move *first, *move; /* The first and the latest move, or NULL. */
 };
 
 struct state {
@@ -45,7 +45,8 @@ static void add_move(struct vm_facts *vm, const struct record *record, enum grou
     const uint32_t from = judge_part_of(state->judge, record->origin).index;
     const struct scenario_cluster *cluster =
         &state->scenario->clusters[state->scenario->nodes[from].cluster];
-    vm->move = arena_alloc(state->arena, sizeof *vm->move);
+    struct own_move **link = vm->move != NULL ? &vm->move->next_of_vm : &vm->first;
+    vm->move = *link = arena_alloc(state->arena, sizeof *vm->move);
     *vm->move = (struct own_move){.vm = vm->index,
                                   .from = from,
                                   .to = cluster->nodes.items[said->to].index,
@@ -125,6 +126,12 @@ const struct own_move *judge_own_moves(const struct judge *judge)
 {
     const struct state *state = judge_facts(judge, &facts_own_moves);
     return state->moves;
+}
+
+const struct own_move *judge_own_moves_of(const struct judge *judge, uint32_t vm)
+{
+    const struct state *state = judge_facts(judge, &facts_own_moves);
+    return vm != SIM_NONE ? state->vms[vm].first : NULL;
 }
 
 /* ---- registration with the judge ---- */

@@ -177,8 +177,9 @@ bool judge_patch_has_stopped(const struct patched_node *node, const struct outag
 bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm)
 {
     bool is_away = false;
-    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        if (move->vm == vm && move->completed && judge_patch_of_move(judge, move) == node->item) {
+    for (const struct own_move *move = judge_own_moves_of(judge, vm); move != NULL;
+         move = move->next_of_vm) {
+        if (move->completed && judge_patch_of_move(judge, move) == node->item) {
             is_away |= move->from == node->node && move->reason == REASON_DRAIN;
             is_away &= move->to != node->node;
         }

@@ -75,9 +75,9 @@ static bool follows_migration(const struct uncovered *uncovered, const struct ow
 static void describe_undone_move(struct report_text *clause, const struct uncovered *uncovered,
                                  uint32_t vm)
 {
-    for (const struct own_move *move = judge_own_moves(uncovered->run->judge);
-         move != NULL && clause->length == 0; move = move->next) {
-        if (move->vm == vm && move->request != 0 && (move->completed || move->how == NULL) &&
+    for (const struct own_move *move = judge_own_moves_of(uncovered->run->judge, vm);
+         move != NULL && clause->length == 0; move = move->next_of_vm) {
+        if (move->request != 0 && (move->completed || move->how == NULL) &&
             (move->reason == REASON_HA_RULE || move->reason == REASON_FAILBACK) &&
             follows_migration(uncovered, move) &&
             !covers_have(&uncovered->covers, vm_part(vm), "@(node|owner|moves)")) {
