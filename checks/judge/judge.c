@@ -620,9 +620,9 @@ const struct judge_item *judge_item(const struct judge *judge, uint32_t item)
     return &judge->items[item];
 }
 
-void judge_note_failure_without_faults(struct judge *judge, uint32_t item)
+void judge_note_control(struct judge *judge, uint32_t item, enum control_outcome outcome)
 {
-    judge->items[item].fails_without_faults = true;
+    judge->items[item].control = outcome;
 }
 
 struct result judge_result(const struct judge *judge, uint32_t item)

@@ -7,13 +7,16 @@
 #include "checks/judge/judge_guests.h"
 #include "records/results.h"
 
+/* How a failed order ends without the faults (testbed/run/control_run.h). */
+enum control_outcome { CONTROL_UNKNOWN, CONTROL_SUCCEEDS, CONTROL_FAILS_ALIKE };
+
 struct judge_item {
     sim_time started_at, ended_at;
     /* `outcome`, `cause` and `how` are valid once the item has ended. */
     enum order_outcome outcome;
     uint32_t cause;
     char how[192];
-    bool fails_without_faults; /* A control run has shown that. */
+    enum control_outcome control;
     struct judge_migration migration;
     bool is_listed_move;    /* The item is in the judge's list of open migrations. */
     struct judge_ping ping; /* Also used for requests: sent, answered, failed, gaps. */
@@ -39,7 +42,7 @@ struct judge_item {
 };
 
 const struct judge_item *judge_item(const struct judge *judge, uint32_t item);
-void judge_note_failure_without_faults(struct judge *judge, uint32_t item);
+void judge_note_control(struct judge *judge, uint32_t item, enum control_outcome outcome);
 
 /* Returns an action's result. Until the action has ended, the result is a success with an empty
  * message. */

@@ -119,6 +119,12 @@ while IFS='|' read -r order setting end; do
     done
 done <needless.txt
 judges 0 disturbed-order/step '{at: 1s, fault: {machine: hv3, crash: true}}, {at: 30s, patch: {cluster: prod, reboot: 1min}, as: step}' --set end.at=40min
+cut_off=(--set 'nodes.dr.down-links=[lan]' --set end.at=10min)
+judges 4 failed-order/move "$crash, {at: 1s, fault: {link: lone/lan, delay: 1ms}}, ${far/at: 9s/when: db.restarts == 1}" "${cut_off[@]}"
+
+# A fault also breaks an order through a failover, or through another order.
+judges 0 disturbed-order/move "$crash, ${move/9s/8min}" --set 'vms.db.failover.preferred-owners=[hv1, hv3]' --set end.at=9min
+judges 0 disturbed-order "$move, {at: 8s, fault: {machine: hv3, crash: true}}, {when: move.end, live-migrate: {vm: db, to: hv1}}"
 judges 0 disturbed-order/move "$move, {at: 8s, power: {machine: hv3, do: crash}}"
 
 judges 0 '' "${move%\}}, outcome: refused}" --set vms.db.migration=none

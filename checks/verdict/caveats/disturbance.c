@@ -196,8 +196,8 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
     if (has_ended && facts->cause == CAUSE_CANCELLED && has_met_cancel(judge, facts)) {
         return true;
     }
-    if (facts->fails_without_faults) {
-        return false; /* B7 */
+    if (facts->control != CONTROL_UNKNOWN) {
+        return facts->control == CONTROL_SUCCEEDS; /* B7 */
     }
 
     enum origin origin = has_ended ? origins[facts->cause] : FROM_ANYTHING;
@@ -242,6 +242,9 @@ static bool fails_by_itself(const struct judge *judge, uint32_t index)
 static bool is_disturbed(const struct uncovered *uncovered, uint32_t index)
 {
     const struct scenario *scenario = uncovered->run->scenario;
+    if (judge_item(uncovered->run->judge, index)->control == CONTROL_SUCCEEDS) {
+        return true; /* B7 */
+    }
     if (fails_by_itself(uncovered->run->judge, index)) {
         return false;
     }

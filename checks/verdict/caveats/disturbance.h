@@ -16,7 +16,7 @@
  *      only obstacles of the configuration.
  *  B6. An order that is refused for the state of its VM, such as a backup under way, needs a fault that
  *      has harmed that VM.
- *  B7. No fault explains an order that has failed in the same way in a control run without the faults
+ *  B7. A control run without the faults overrules all this, if the order succeeds there or fails alike
  *      (testbed/run/control_run.h). */
 #ifndef ORRERY_CHECKS_VERDICT_CAVEATS_DISTURBANCE_H
 #define ORRERY_CHECKS_VERDICT_CAVEATS_DISTURBANCE_H

@@ -138,7 +138,7 @@ static void add_failed_orders(struct verdict_list *list, const struct uncovered 
             struct report_text clause = {0};
             order_add_failure(&clause, uncovered->run->judge, i);
             if (disturbance_kind_of(uncovered, i, CAVEAT_FAILED_ORDER) == CAVEAT_FAILED_ORDER) {
-                if (judge_item(uncovered->run->judge, i)->fails_without_faults) {
+                if (judge_item(uncovered->run->judge, i)->control == CONTROL_FAILS_ALIKE) {
                     report_add(&clause, ", also without the faults");
                 }
                 caveat_add(list, CAVEAT_FAILED_ORDER, scenario->timeline[i].given, clause.bytes);
