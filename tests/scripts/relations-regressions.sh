@@ -4,4 +4,6 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 
-expect_exit 0 "$PYTHON" -B tests/lib/relations/run.py "$orrery" --cpu-limit 10 {scenarios,tests}/regress
+# The relation `empty-within` has nothing to judge in these files.
+expect_exit 0 "$PYTHON" -B tests/lib/relations/run.py "$orrery" --cpu-limit 10 {scenarios,tests}/regress \
+    --relation={longer-run,destroyed-subject,removed-fault,second-opinion}

@@ -154,7 +154,8 @@ expect_exit() { # CODE COMMAND...
     shift
     "$@" >"$scratch/out" 2>&1 </dev/null || code=$?
     ((SECONDS == began)) || sed -i -E "/$PROGRESS_LINE/d" "$scratch/out"
-    [[ $code -eq $expected ]] || fail "exit $code instead of $expected: $* ($(tail -n 3 "$scratch/out" | tr '\n' '|'))"
+    [[ $code -eq $expected ]] ||
+        fail "exit $code instead of $expected: $* ($({ grep -am 20 '^FAIL' "$scratch/out"; tail -n 3 "$scratch/out"; } | tr '\n' '|'))"
 }
 
 # The last expect_exit printed this, perhaps wrapped over several lines.
