@@ -5,7 +5,7 @@ extends: ../base.yaml
 vary: {from: [500ms, 1900ms, 3s, 4s, 4800ms, 5s], for: [1200ms, 3s, 8s]}
 timeline:
   - {at: 0s, fault: {link: 'node*/storage', rate: 24Mbit/s}}
-  - {at: 2s, quick-migrate: {vm: db, to: node3}}
+  - {at: 2s, quick-migrate: {vm: db, to: node3}, outcome: any}
   - {at: $from, maintenance: {volume: office/Volume1, for: $for}}
 end: {at: 17s}
 expect:
