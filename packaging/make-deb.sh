@@ -96,6 +96,7 @@ cat >orrery/usr/share/lintian/overrides/orrery <<'END'
 # These scripts run in guests.
 orrery: unusual-interpreter /sbin/busybox [usr/share/orrery/linux/init]
 orrery: python3-script-but-no-python3-dep * [usr/share/orrery/scenarios/software/etcd-template/*]
+orrery: python3-script-but-no-python3-dep * [usr/share/orrery/scenarios/templates/*]
 # It reads the database of a guest's image, not that of this system.
 orrery: uses-dpkg-database-directly [usr/bin/orrery]
 END
