@@ -71,7 +71,7 @@ for step in save disks restore; do
         for delay in 1ms 1s 2100ms 4s; do
             "$orrery" run scenarios/regress/power-off-while-source-is-down.yaml --set 'expect=[]' --set end.at=30s \
                 --set "timeline.crash.when=move.step == $step" --set "timeline.crash.fault.machine=$node" \
-                --set "timeline.stop.delay=$delay" --set timeline.stop.outcome=any \
+                --set "timeline.stop.delay=$delay" --set timeline.stop.outcome=any --set timeline.move.outcome=any \
                 --json "$scratch/run.json" >"$scratch/out" 2>&1 || fail "$step, $node, $delay: status $?"
             if ! tr -s ' \n' ' ' <"$scratch/out" | grep -q 'without effect'; then
                 told=$((told + 1))

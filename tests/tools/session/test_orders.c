@@ -2,6 +2,7 @@
  * saved scenario all give the same run. */
 #include "language/scenario_load.h"
 #include "language/timeline/action.h"
+#include "testbed/run/control_run.h"
 #include "tests/lib/dice.h"
 #include "tests/tools/session/rig.h"
 
@@ -119,6 +120,7 @@ static char *report_of_file(const char *path, char hash[17])
     struct run *run =
         run_new(&(struct run_options){.scenario = scenario, .until = SIM_NEVER}, why, sizeof why);
     cr_assert(run != NULL && run_go(run, SIM_NEVER) == RUN_OVER, "%s", why);
+    control_run_mark_orders(run);
     cr_assert(run_finish(run, why, sizeof why));
     char *report = NULL;
     size_t length = 0;
