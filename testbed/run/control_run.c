@@ -102,20 +102,26 @@ static void start_overdue_item(struct run *control, const struct judge *judge)
     }
 }
 
+/* C1. The run with faults was over at `end`. */
 static enum control_outcome outcome_in(const struct judge_item *control,
-                                       const struct judge_item *faulty)
+                                       const struct judge_item *faulty, sim_time end)
 {
     if (control->started_at == SIM_NEVER || faulty->started_at == SIM_NEVER) {
         return CONTROL_UNKNOWN;
     }
-    if (control->ended_at != SIM_NEVER && control->outcome == OUTCOME_SUCCEEDED) {
+    if (faulty->ended_at == SIM_NEVER &&
+        control->ended_at - control->started_at > end - faulty->started_at) {
+        return CONTROL_FAILS_ALIKE;
+    }
+    if (control->ended_at == SIM_NEVER) {
+        return CONTROL_UNKNOWN;
+    }
+    if (control->outcome == OUTCOME_SUCCEEDED) {
         return CONTROL_SUCCEEDS;
     }
 
-    const bool is_alike =
-        control->ended_at == SIM_NEVER || faulty->ended_at == SIM_NEVER
-            ? control->ended_at == faulty->ended_at
-            : control->outcome == faulty->outcome && control->cause == faulty->cause;
+    const bool is_alike = faulty->ended_at != SIM_NEVER && control->outcome == faulty->outcome &&
+                          control->cause == faulty->cause;
     return is_alike ? CONTROL_FAILS_ALIKE : CONTROL_UNKNOWN;
 }
 
@@ -128,10 +134,13 @@ static void compare(void *context, void *result)
     run_leave_outputs(run);
     run_judge_end(run);
 
+    /* A session or the command may have ended the run before the time that its scenario has. */
+    const sim_time until =
+        scenario->end.kind == SCENARIO_END_AT ? run_now(run) : run_options_of(run)->until;
     char ignored[256];
     const struct run_options options = {.scenario = run_options_of(run)->scenario,
                                         .recording = run_options_of(run)->recording,
-                                        .until = SIM_NEVER};
+                                        .until = until};
     struct awaited *awaited = checked_calloc(scenario->item_count, sizeof *awaited);
     const uint32_t count = list_awaited(judge, awaited);
     struct run *control = count > 0 ? run_new(&options, ignored, sizeof ignored) : NULL;
@@ -148,7 +157,8 @@ static void compare(void *context, void *result)
         enum control_outcome *outcomes = result;
         for (uint32_t i = 0; i < scenario->item_count; i++) {
             if (is_failed_order(judge, i) || scenario->timeline[i].of_drain) {
-                outcomes[i] = outcome_in(judge_item(run_judge(control), i), judge_item(judge, i));
+                outcomes[i] = outcome_in(judge_item(run_judge(control), i), judge_item(judge, i),
+                                         run_now(run));
             }
         }
     }

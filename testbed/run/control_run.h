@@ -5,7 +5,8 @@
  * run*, each fault starts and ends on time, but does nothing. checks/verdict/caveats/disturbance.h judges by
  * the result.
  *
- *  C1. An order *fails alike* if it has the same outcome and cause in both runs, or ends in neither.
+ *  C1. An order *fails alike* if it has the same outcome and cause in both runs, or ends in neither within
+ *      the time that the run with faults has left it.
  *  C2. What is broken at the start is broken in the control run too.
  *  C3. An item may wait for something that only a fault brings about. The control run starts it when the
  *      other run did, or later, as soon as no order is under way that it might be waiting for.
