@@ -79,7 +79,7 @@ ask office.yaml "$failing"
 says '^UNKNOWN no check failed, but the restart of spare was refused the restart of spare, ordered at 9 s, was refused'
 page_has 'class="verdict unknown"' && headline_is 'No check failed, but the restart of spare was refused'
 ask office.yaml "$failing, {at: 20s, fault: {machine: hv1, crash: true}}"
-says '^UNKNOWN .* was refused a1 and a2 were down for up to .* the restart of spare, .* was refused: '
+says '^UNKNOWN .* was refused, also without the faults a1 and a2 were down for up to .* the restart of spare, .* was refused: '
 ask office.yaml "$failing" --set 'expect=[wake.outcome != succeeded]'
 denies 'although' && page_has 'class="verdict pass"'
 
