@@ -432,7 +432,8 @@ const struct schema_map schema_fault = {
     .more_count = kind_count,
     GROUPS(fault_groups),
     .meaning = "Injects a fault: give one target and one or more effects. If faults of the same "
-               "kind overlap, the latest applies.\n\n"
+               "kind overlap, the latest applies. The target of `read-errors`, `write-errors` "
+               "and `flush-errors` is a `disk`, or a VM with an image and a disk.\n\n"
                "With `call-fails` and EIO, a write stores nothing, no file or folder is "
                "made, and a rename leaves both names. A sync fails because the disk refuses "
                "a write; Linux then marks the pages as clean, so a second sync succeeds "

@@ -164,6 +164,12 @@ static const char *list_peers(const struct scenario_fault *fault, struct report_
 static void add_fault_of(struct report_text *text, const struct scenario *scenario, uint32_t item,
                          struct scenario_parts targets, enum fault_tense tense)
 {
+    if (scenario->timeline[item].of_state && tense == FAULT_PAST) {
+        add_names(text, scenario, &targets);
+        report_add(text, " was already down");
+        return;
+    }
+
     struct report_text names[2] = {0}, peers = {0};
     struct fault_facts facts = fault_facts_empty();
     find_target(scenario, &scenario->timeline[item], targets, names, &facts);
