@@ -140,7 +140,8 @@ says 'prod had no quorum [^;]*, because share lost power, and because hv1 lost p
 says 'because hv1 lost power \(prod had no quorum for [^;]* of that time\)'
 says 'prod noticed at [^;]* that it could not reach its witness share'
 # What is down at the start has not failed in the run.
-ask witness.yaml '{at: 12s, fault: {machine: hv1, crash: true, for: 30s}}' --set clusters.prod.witness=none --set nodes.hv2.state=down --verbose
+ask witness.yaml '{at: 12s, fault: {machine: hv1, crash: true, for: 30s}}' --verbose \
+    --set 'nodes={hv1: {memory: 1GiB, nics: [lan, st]}, hv2: {memory: 1GiB, nics: [lan, st], state: down}}'
 denies 'hv2 lost power' && says 'because hv2 was already down, and because hv1 lost power'
 
 # ---- a loss of writes says what had held the replica back ----
