@@ -62,7 +62,7 @@ static sim_time failover_time(const struct scenario *scenario, const struct scen
 
 sim_time requirements_time_limit(const struct scenario *scenario)
 {
-    sim_time cluster_ns = 0, failover_ns = 0, request_ns = 0;
+    sim_time cluster_ns = 0, failover_ns = 0, request_ns = 0, silence_ns = 0;
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         const struct scenario_cluster *cluster = &scenario->clusters[i];
         sim_time placement_ns = cluster->placement.reboot_wait_ns +
@@ -71,6 +71,7 @@ sim_time requirements_time_limit(const struct scenario *scenario)
         sim_time pause_ns =
             scenario->share_count > 0 ? max_i64(cluster->share_pause_limit_ns, 0) : 0;
         cluster_ns = max_i64(cluster_ns, spare_removal_time(cluster) + placement_ns + pause_ns);
+        silence_ns = max_i64(silence_ns, cluster->pool.ceph.longest_silence_ns);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         failover_ns = max_i64(failover_ns, failover_time(scenario, &scenario->vms[i]));
@@ -82,8 +83,8 @@ sim_time requirements_time_limit(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->share_count; i++) {
         request_ns = max_i64(request_ns, scenario->shares[i]->timeout_ns);
     }
-    return REQUIREMENTS_BASE_LIMIT_NS + cluster_ns + failover_ns + (STORAGE_TIMEOUTS * request_ns) +
-           spare_slack(scenario);
+    return REQUIREMENTS_BASE_LIMIT_NS + cluster_ns + silence_ns + failover_ns +
+           (STORAGE_TIMEOUTS * request_ns) + spare_slack(scenario);
 }
 
 sim_time requirements_grace_period(const struct scenario *scenario, bool awaits_failover)

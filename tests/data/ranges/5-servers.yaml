@@ -23,5 +23,6 @@ timeline:
   - {at: 300ms, fault: {machine: db, preempt: 5ms, for: 100ms}}
   - {at: 400ms, fault: {machine: db, preempt: 5ms, for: 100ms, pauses: [{thread: 2, site: 7, nth: 2, steps: 100, for: 1ms}]}}
   - {at: 300ms, fault: {machine: peer, call-fails: true, calls: write, error: EIO, times: 1, files: "*.log", for: 100ms}}
+  - {at: 500ms, fault: {machine: peer, write-back: journal}}
   - {call: {machine: db, name: fsync, from: 1ms}, fault: {machine: db, kill: true}}
 end: {at: 1s}
