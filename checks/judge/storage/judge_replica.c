@@ -253,6 +253,57 @@ static void take_received(void *context, const struct record *record)
     after_age_changed(context);
 }
 
+/* ---- a VM that runs at more than one site ---- */
+
+static bool executes(const struct judge_site *site)
+{
+    return site->running != 0 && !site->is_halted;
+}
+
+bool judge_replica_is_split(const struct judge_replica *replica)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < REPLICA_SITES_MAX; i++) {
+        count += executes(&replica->sites[i]);
+    }
+    return count > 1;
+}
+
+sim_time judge_replica_split_time(const struct judge_replica *replica, sim_time now)
+{
+    return replica->split_ns +
+           (judge_replica_is_split(replica) ? now - replica->split_counted_at : 0);
+}
+
+/* Returns whether the VM runs both at a site to which it has failed over, and at one that had it earlier. */
+static bool has_rival(const struct judge_replica *replica, const struct judge_site *to)
+{
+    for (uint32_t i = 0; i < REPLICA_SITES_MAX && to->failover != NULL && executes(to); i++) {
+        const struct judge_site *other = &replica->sites[i];
+        if (executes(other) &&
+            (other->failover == NULL || other->failover->began < to->failover->began ||
+             (other->failover->began == to->failover->began && other < to))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Counts the time since the last call, for the VM and for each failover that has a rival. Call it
+ * before a site starts or stops executing the VM, and at the end of the run. */
+static void count_split(struct judge_replica *replica, sim_time now, bool is_end)
+{
+    for (const struct judge_site *to = replica->sites; to < replica->sites + REPLICA_SITES_MAX;
+         to++) {
+        if (has_rival(replica, to)) {
+            to->failover->both_ran += now - replica->split_counted_at;
+            to->failover->both_ran_until = is_end ? SIM_NEVER : now;
+        }
+    }
+    replica->split_ns = judge_replica_split_time(replica, now);
+    replica->split_counted_at = now;
+}
+
 /* ---- sites and cycles ---- */
 
 /* Notes which node has opened a site's replica, its latest cut, and how many recovery points it
@@ -394,6 +445,10 @@ static void take_machine(void *context, const struct record *record)
         struct entry *entry = state->vms[i];
         for (uint32_t site = 0; entry != NULL && site < REPLICA_SITES_MAX; site++) {
             struct judge_site *own = &entry->facts.sites[site];
+            if (own->has_run && own->ran_on == part.index) {
+                count_split(&entry->facts, record->time, false);
+                own->is_halted = !power_state_runs(power);
+            }
             if (own->node == part.index) {
                 own->is_back = power_state_runs(power);
             }
@@ -700,9 +755,10 @@ static void take_runs(void *context, const struct record *record)
     const struct vm_runs_fields *said = record_fields(record);
     struct judge_site *site = site_of_host(entry, record);
     struct judge_failover *failover = site->failover;
+    count_split(&entry->facts, record->time, false);
     site->running = said->instance;
+    site->is_halted = false;
     site->ran_on = host_of(entry, record);
-    site->since = record->time;
     if (failover != NULL && failover->started == SIM_NEVER) {
         const struct judge_site *from = &entry->facts.sites[failover->from];
         failover->from_node = from->ran_on;
@@ -714,72 +770,14 @@ static void take_runs(void *context, const struct record *record)
     site->has_run = true;
 }
 
-/* Returns the site from which `to` has taken the VM, if the VM runs at both. Otherwise returns NULL. */
-static const struct judge_site *rival_of(const struct judge_replica *replica,
-                                         const struct judge_site *to)
-{
-    const struct judge_site *from = to->failover != NULL ? &replica->sites[to->failover->from] : to;
-    const bool both_run = from != to && from->running != 0 && to->running != 0;
-    return both_run && (from->failover == NULL || from->failover->began < to->failover->began)
-               ? from
-               : NULL;
-}
-
-bool judge_replica_is_split(const struct judge_replica *replica)
-{
-    for (uint32_t i = 0; i < REPLICA_SITES_MAX; i++) {
-        if (rival_of(replica, &replica->sites[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-sim_time judge_replica_split_time(const struct judge_replica *replica, sim_time now)
-{
-    sim_time total_ns = 0;
-    for (const struct judge_failover *each = replica->failover; each != NULL;
-         each = each->earlier) {
-        total_ns += each->both_ran;
-    }
-
-    /* A split that lasts is counted in `both_ran` only at the end of the run. */
-    for (const struct judge_site *to = replica->sites; to < replica->sites + REPLICA_SITES_MAX;
-         to++) {
-        const struct judge_site *from = rival_of(replica, to);
-        if (from != NULL &&
-            (to->failover->both_ran == 0 || to->failover->both_ran_until != SIM_NEVER)) {
-            total_ns += now - (from->since > to->since ? from->since : to->since);
-        }
-    }
-    return total_ns;
-}
-
-/* Adds to each failover the time in which the VM ran at both of its sites. `stops` is the site
- * at which the VM stops now, or NULL for all sites. If two sites each took the VM from the
- * other, only the later failover is charged. */
-static void note_both_ran(const struct judge_replica *replica, const struct judge_site *stops,
-                          sim_time now)
-{
-    for (const struct judge_site *to = replica->sites; to < replica->sites + REPLICA_SITES_MAX;
-         to++) {
-        const struct judge_site *from = rival_of(replica, to);
-        if (from != NULL && (stops == NULL || stops == from || stops == to)) {
-            to->failover->both_ran += now - (from->since > to->since ? from->since : to->since);
-            to->failover->both_ran_until = stops != NULL ? now : SIM_NEVER;
-        }
-    }
-}
-
-/* Notes that the instance that ran at a site was paused or destroyed, and counts any time in which
- * the VM also ran at the other site of a failover. */
+/* Notes that the instance that ran at a site was paused or destroyed. */
 static void take_stops(void *context, const struct record *record)
 {
     struct entry *entry = context;
     const struct vm_paused_fields *said = record_fields(record);
     struct judge_site *site = site_of_host(entry, record);
     if (site->running == said->instance) {
-        note_both_ran(&entry->facts, site, record->time);
+        count_split(&entry->facts, record->time, false);
         site->running = 0;
         site->stopped = record->time;
     }
@@ -907,7 +905,7 @@ static void finish(void *context, sim_time now)
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         if (state->vms[i] != NULL) {
             note_ages(&state->vms[i]->facts, now);
-            note_both_ran(&state->vms[i]->facts, NULL, now);
+            count_split(&state->vms[i]->facts, now, true);
         }
     }
 }

@@ -67,7 +67,8 @@ struct judge_site {
     uint32_t points, consistent_points;
     int64_t running; /* the instance that runs there, or 0 */
     uint32_t ran_on; /* The node on which the site's last instance ran. */
-    sim_time since, stopped;
+    bool is_halted;  /* That node hangs or is off, so the instance executes nothing. */
+    sim_time stopped;
     bool has_run;
 };
 
@@ -113,13 +114,15 @@ struct judge_replica {
     /* The last failover and test failover that were not cancelled, or NULL. */
     struct judge_failover *failover, *test;
     uint64_t lost_records; /* The ledger records lost in all failovers that were not cancelled. */
+    /* For how long the VM had run at more than one site when that was last counted. */
+    sim_time split_ns, split_counted_at;
     uint64_t errors;
     sim_time error_at;
     char error[JUDGE_REASON_BYTES];
     struct judge_cut *cuts;
 };
 
-/* Returns whether the VM runs at both sites of a failover. */
+/* Returns whether the VM runs at more than one site. */
 bool judge_replica_is_split(const struct judge_replica *replica);
 /* Returns for how long it has done so in all, up to `now`. */
 sim_time judge_replica_split_time(const struct judge_replica *replica, sim_time now);

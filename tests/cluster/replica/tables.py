@@ -125,9 +125,10 @@ def split(story: str, mishap: str, clustered: bool) -> Row:
 
 
 def splits(is_all: bool) -> Iterator[Row]:
-    """Yields all partition scenarios, or a sample that has each entry of STORIES and MISHAPS."""
+    """Yields all partition scenarios, or a sample that has each entry of STORIES and MISHAPS, and splits that overlap."""
     for (i, story), (k, mishap) in itertools.product(enumerate(STORIES), enumerate(MISHAPS)):
-        if is_all or (i + 1) % len(MISHAPS) == k:
+        has_three_instances = "then" in story and mishap in ("nothing else", "the other hangs")
+        if is_all or has_three_instances or (i + 1) % len(MISHAPS) == k:
             yield split(story, mishap, False)
         if is_all or (i, k) == (0, 1):
             yield split(story, mishap, True)

@@ -12,5 +12,7 @@ vary:
   - {fault: {machine: [office, branch], clock-step: -3h}}
 sweep: {fault: $fault, at: each record of replica.step}
 vms: {db: {replica: {every: 15min, first-copy: {by: media, takes: 2min}}}}
+# A VM outside a cluster stays off after a crash of its host.
+timeline: [{at: 5min, power: {machine: db, do: power-on}}]
 end: {at: 10min}
 expect: [db.replica.state == replicating]
