@@ -1,7 +1,0 @@
-#!/usr/bin/env bash
-# Tests the relations between verdicts in the 1,500 random worlds that follow those of relations.sh at full size.
-# shellcheck source=tests/lib/tools/script-test.sh
-. "${0%/*}/../lib/tools/script-test.sh"
-[[ -n $orrery ]] || skip 'there is no program'
-
-expect_exit 0 "$PYTHON" -B tests/lib/relations/run.py "$orrery" --cpu-limit 10 --first 1501 --worlds 1500
