@@ -23,7 +23,7 @@ timeline:
   - {at: 82min, fail-over: {vm: db, how: cancel}}
   - {at: 85min, fail-over: {vm: db, how: unplanned}}
   - {at: 88min, replicate: {vm: db, do: reverse}}
-  - {at: 91min, replicate: {vm: db, do: reverse}}
+  - {at: 91min, replicate: {vm: db, do: reverse}, outcome: any}  # It is refused unless the fault has hit the first attempt.
   - {at: 94min, power: {machine: db, do: power-on}}
 end: {at: 100min}
 expect:
