@@ -68,6 +68,7 @@ expect_lines 'main \(\)'
 
 # Without AVX the report says what to add, also if the program has asked CPUID first.
 for command in /threads 'echo CPU does not support x86-64-v3'; do
-    "$orrery" run s.yaml --set vms.a.guest.cpu=amd/zen-64 --set timeline=[] --set end.at=1s --set "vms.a.guest.services.s.run=$command" | tr -s ' \n' ' ' >out
+    "$orrery" run s.yaml --set vms.a.guest.cpu=amd/zen-64 --set timeline=[] --set end.at=1s --set "vms.a.guest.services.s.run=$command" 2>&1 |
+        tr -s ' \n' ' ' >out
     expect_said "give its guest 'cpu: amd/zen-v3'"
 done
