@@ -42,6 +42,9 @@ put tests/scripts/a.sh ''
 # Standard error fails a script test, except for the lines that only a slow machine makes Orrery print.
 while IFS='|' read -r code line; do
     expect_exit "$code" bash -c ". '$root/tests/lib/tools/script-test.sh'; echo '$line' >&2"
+    # The runner fails a script that prints anything. `expect_exit` may drop the line by itself.
+    ((code == 1)) || [[ $(bash -c ". '$root/tests/lib/tools/script-test.sh'; echo '$line' >&2" 2>&1) != *"$line"* ]] ||
+        fail "a script passes on: $line"
 done <<'CASES'
 1|orrery: a.yaml:3: something is wrong
 0|orrery: this run will fail: the oracle failed

@@ -2,7 +2,7 @@
 #
 # A script test prints nothing when all holds, a line "FAIL ..." for what does not, and a line "SKIP ..." when what it needs is
 # not there. It exits with 1 if it has called `fail`, printed such a FAIL line or written to standard error, from whichever process.
-# Orrery's lines of progress are no failure.
+# Orrery's lines of progress are no failure, and are not passed on.
 # One that ends without having run a check says that it is skipped. A check is a statement that can call `fail`.
 # It starts in the root of the tree, with
 #   $B         the build directory
@@ -33,8 +33,10 @@ watch_output() { # NAME PREFIX
     local line LC_ALL=C
     builtin trap '' HUP INT PIPE TERM
     while IFS= read -r line || [[ -n $line ]]; do
-        [[ $line == "$test_state" || $line != "$2"* || $line =~ $PROGRESS_LINE ]] || : >"$test_state/failed"
-        [[ $line == "$test_state" ]] || printf '%s\n' "${line%"$test_state"}"
+        if [[ $line != "$test_state" && ! $line =~ $PROGRESS_LINE ]]; then
+            [[ $line != "$2"* ]] || : >"$test_state/failed"
+            printf '%s\n' "${line%"$test_state"}"
+        fi
         [[ $line != *"$test_state" ]] || break
     done
     : >"$test_state/$1.ended"
