@@ -620,9 +620,9 @@ const struct judge_item *judge_item(const struct judge *judge, uint32_t item)
     return &judge->items[item];
 }
 
-void judge_note_control(struct judge *judge, uint32_t item, enum control_outcome outcome)
+void judge_note_control(struct judge *judge, uint32_t item, struct control_result result)
 {
-    judge->items[item].control = outcome;
+    judge->items[item].control = result;
 }
 
 struct result judge_result(const struct judge *judge, uint32_t item)

@@ -8,7 +8,11 @@
 #include "records/results.h"
 
 /* How a failed order ends without the faults (testbed/run/control_run.h). */
-enum control_outcome { CONTROL_UNKNOWN, CONTROL_SUCCEEDS, CONTROL_FAILS_ALIKE };
+enum control_outcome { CONTROL_UNKNOWN, CONTROL_SUCCEEDS, CONTROL_FAILS };
+struct control_result {
+    enum control_outcome outcome;
+    uint32_t other_cause; /* Its cause there, or CAUSE_NONE if it fails alike. */
+};
 
 struct judge_item {
     sim_time started_at, ended_at;
@@ -16,7 +20,7 @@ struct judge_item {
     enum order_outcome outcome;
     uint32_t cause;
     char how[192];
-    enum control_outcome control;
+    struct control_result control;
     struct judge_migration migration;
     bool is_listed_move;    /* The item is in the judge's list of open migrations. */
     struct judge_ping ping; /* Also used for requests: sent, answered, failed, gaps. */
@@ -42,7 +46,7 @@ struct judge_item {
 };
 
 const struct judge_item *judge_item(const struct judge *judge, uint32_t item);
-void judge_note_control(struct judge *judge, uint32_t item, enum control_outcome outcome);
+void judge_note_control(struct judge *judge, uint32_t item, struct control_result result);
 
 /* Returns an action's result. Until the action has ended, the result is a success with an empty
  * message. */

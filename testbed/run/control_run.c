@@ -1,10 +1,9 @@
 #include "testbed/run/control_run.h"
 
 #include "base/process_copy.h"
-#include "checks/judge/expectations/unrest.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
-#include "checks/verdict/caveats/disturbance.h"
+#include "checks/verdict/caveats/uncovered.h"
 #include "checks/verdict/orders.h"
 #include "language/timeline/added_items.h"
 #include "language/timeline/item.h"
@@ -38,40 +37,25 @@ static bool has_fault_and_failed_order(const struct judge *judge)
 
 /* ---- in the copy ---- */
 
-/* An order that the control run waits for. */
-struct awaited {
-    uint32_t item;
-    sim_time patience_ns; /* How long it is given after its start. */
-};
-
-/* Lists the failed orders that no expectation covers, and returns their number. If a fault seems to explain
- * one, only a failure of the same kind could refute that, so its success is not awaited. */
-static uint32_t list_awaited(const struct judge *judge, struct awaited *list)
+/* Lists the failed orders that no expectation covers, and returns their number. */
+static uint32_t list_awaited(const struct judge *judge, uint32_t *items)
 {
     const struct run_evidence evidence = {.scenario = judge_scenario(judge), .judge = judge};
     struct uncovered uncovered = uncovered_open(&evidence);
     uint32_t count = 0;
     for (uint32_t i = 0; i < evidence.scenario->item_count; i++) {
         if (uncovered.is_failed_order[i] && is_failed_order(judge, i)) {
-            const struct judge_item *facts = judge_item(judge, i);
-            const sim_time took_ns = min_i64(facts->ended_at, judge_now(judge)) - facts->started_at;
-            const bool is_explained =
-                disturbance_kind_of(&uncovered, i, CAVEAT_FAILED_ORDER) == CAVEAT_DISTURBED_ORDER;
-            list[count++] = (struct awaited){
-                i, is_explained ? took_ns + unrest_settled_time(evidence.scenario) : SIM_NEVER};
+            items[count++] = i;
         }
     }
     uncovered_close(&uncovered);
     return count;
 }
 
-static bool awaits_any(const struct run *control, const struct awaited *list, uint32_t count)
+static bool awaits_any(const struct run *control, const uint32_t *items, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        const struct judge_item *facts = judge_item(run_judge(control), list[i].item);
-        if (facts->started_at == SIM_NEVER ||
-            (facts->ended_at == SIM_NEVER &&
-             run_now(control) - facts->started_at < list[i].patience_ns)) {
+        if (judge_item(run_judge(control), items[i])->ended_at == SIM_NEVER) {
             return true;
         }
     }
@@ -102,30 +86,62 @@ static void start_overdue_item(struct run *control, const struct judge *judge)
     }
 }
 
-/* C1. The run with faults was over at `end`. */
-static enum control_outcome outcome_in(const struct judge_item *control,
-                                       const struct judge_item *faulty, sim_time end)
+static bool has_succeeded(const struct judge_item *facts)
 {
-    if (control->started_at == SIM_NEVER || faulty->started_at == SIM_NEVER) {
-        return CONTROL_UNKNOWN;
-    }
-    if (faulty->ended_at == SIM_NEVER &&
-        control->ended_at - control->started_at > end - faulty->started_at) {
-        return CONTROL_FAILS_ALIKE;
-    }
-    if (control->ended_at == SIM_NEVER) {
-        return CONTROL_UNKNOWN;
-    }
-    if (control->outcome == OUTCOME_SUCCEEDED) {
-        return CONTROL_SUCCEEDS;
-    }
-
-    const bool is_alike = faulty->ended_at != SIM_NEVER && control->outcome == faulty->outcome &&
-                          control->cause == faulty->cause;
-    return is_alike ? CONTROL_FAILS_ALIKE : CONTROL_UNKNOWN;
+    return facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED;
 }
 
-/* The result has a control_outcome for each item. */
+/* Returns whether the order may have failed in the control run because it answers a fault (C5). */
+static bool may_answer_fault(const struct judge *control, const struct judge *faulty,
+                             uint32_t order)
+{
+    const uint32_t cause = judge_item(control, order)->cause;
+    if (cause == CAUSE_WRONG_STATE || cause == CAUSE_NOT_FOUND ||
+        cause_rows[cause].class == CLASS_RIVAL) {
+        return true;
+    }
+
+    for (uint32_t i = 0; i < judge_scenario(faulty)->item_count; i++) {
+        if (order_has_begun(faulty, i) &&
+            judge_item(faulty, i)->started_at <= judge_item(faulty, order)->started_at &&
+            has_succeeded(judge_item(faulty, i)) != has_succeeded(judge_item(control, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* C1, C5 */
+static struct control_result control_result_of(const struct judge *control_judge,
+                                               const struct judge *faulty_judge, uint32_t order,
+                                               sim_time faulty_end)
+{
+    const struct judge_item *control = judge_item(control_judge, order);
+    const struct judge_item *faulty = judge_item(faulty_judge, order);
+    if (control->started_at == SIM_NEVER || faulty->started_at == SIM_NEVER) {
+        return (struct control_result){.outcome = CONTROL_UNKNOWN};
+    }
+    if (faulty->ended_at == SIM_NEVER &&
+        control->ended_at - control->started_at > faulty_end - faulty->started_at) {
+        return (struct control_result){.outcome = CONTROL_FAILS};
+    }
+    if (control->ended_at == SIM_NEVER) {
+        return (struct control_result){.outcome = CONTROL_UNKNOWN};
+    }
+    if (control->outcome == OUTCOME_SUCCEEDED) {
+        return (struct control_result){.outcome = CONTROL_SUCCEEDS};
+    }
+    if (faulty->ended_at != SIM_NEVER && control->outcome == faulty->outcome &&
+        control->cause == faulty->cause) {
+        return (struct control_result){.outcome = CONTROL_FAILS};
+    }
+
+    return may_answer_fault(control_judge, faulty_judge, order)
+               ? (struct control_result){.outcome = CONTROL_UNKNOWN}
+               : (struct control_result){CONTROL_FAILS, control->cause};
+}
+
+/* The result has a control_result for each item. */
 static void compare(void *context, void *result)
 {
     struct run *run = context;
@@ -141,7 +157,7 @@ static void compare(void *context, void *result)
     const struct run_options options = {.scenario = run_options_of(run)->scenario,
                                         .recording = run_options_of(run)->recording,
                                         .until = until};
-    struct awaited *awaited = checked_calloc(scenario->item_count, sizeof *awaited);
+    uint32_t *awaited = checked_calloc(scenario->item_count, sizeof *awaited);
     const uint32_t count = list_awaited(judge, awaited);
     struct run *control = count > 0 ? run_new(&options, ignored, sizeof ignored) : NULL;
     if (control != NULL) {
@@ -154,11 +170,10 @@ static void compare(void *context, void *result)
         }
         run_judge_end(control);
 
-        enum control_outcome *outcomes = result;
+        struct control_result *results = result;
         for (uint32_t i = 0; i < scenario->item_count; i++) {
             if (is_failed_order(judge, i) || scenario->timeline[i].of_drain) {
-                outcomes[i] = outcome_in(judge_item(run_judge(control), i), judge_item(judge, i),
-                                         run_now(run));
+                results[i] = control_result_of(run_judge(control), judge, i, run_now(run));
             }
         }
     }
@@ -176,10 +191,10 @@ void control_run_mark_orders(struct run *run)
         return;
     }
 
-    enum control_outcome *outcomes =
-        process_copy_try(compare, run, scenario->item_count * sizeof *outcomes);
+    struct control_result *results =
+        process_copy_try(compare, run, scenario->item_count * sizeof *results);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        judge_note_control(judge, i, outcomes[i]);
+        judge_note_control(judge, i, results[i]);
     }
-    free(outcomes);
+    free(results);
 }

@@ -10,7 +10,11 @@
  *  C2. What is broken at the start is broken in the control run too.
  *  C3. An item may wait for something that only a fault brings about. The control run starts it when the
  *      other run did, or later, as soon as no order is under way that it might be waiting for.
- *  C4. A plan and a sweep get no control run, because their search has a run without its faults. */
+ *  C4. A plan and a sweep get no control run, because their search has a run without its faults.
+ *  C5. An order that fails there in another way has no excuse either, unless it may be the answer to a
+ *      fault, such as a retry, or the start of a VM that has crashed. That is so if the control run
+ *      refuses it for the state of its subject or for a rival order, or if an earlier order has succeeded
+ *      in only one of the runs. */
 #ifndef ORRERY_TESTBED_CONTROL_RUN_H
 #define ORRERY_TESTBED_CONTROL_RUN_H
 

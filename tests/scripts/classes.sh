@@ -118,6 +118,16 @@ while IFS='|' read -r order setting end; do
         done
     done
 done <needless.txt
+
+# Nor does a fault that ends such an order for another cause first.
+judges 4 failed-order/move "$far, {at: 8s, fault: {link: dr/lan, down: true}}" --set end.at=2min \
+    --set nodes.dr.memory=16MiB --set vms.app.memory=8MiB --set 'vms.hog={node: dr, memory: 8MiB}'
+expect_said 'without the faults for another cause (no-memory)'
+judges 4 failed-order/step '{at: 8s, fault: {machine: hv2, crash: true, for: 6min}}, {at: 9s, patch: {cluster: prod, reboot: 1min}, as: step}' \
+    --set 'clusters.prod.nodes=[hv1, hv2]' --set end.at=30min
+
+# An order that answers a fault has nothing to do without it.
+judges 0 disturbed-order "$move, {at: 8s, fault: {machine: hv3, crash: true}}, {at: 60s, live-migrate: {vm: db, to: hv3}}" --set end.at=3min
 judges 0 disturbed-order/step '{at: 1s, fault: {machine: hv3, crash: true}}, {at: 30s, patch: {cluster: prod, reboot: 1min}, as: step}' --set end.at=40min
 cut_off=(--set 'nodes.dr.down-links=[lan]' --set end.at=10min)
 judges 4 failed-order/move "$crash, {at: 1s, fault: {link: lone/lan, delay: 1ms}}, ${far/at: 9s/when: db.restarts == 1}" "${cut_off[@]}"

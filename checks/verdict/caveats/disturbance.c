@@ -173,8 +173,12 @@ static bool has_hit(const struct uncovered *uncovered, uint32_t fault, uint32_t 
     return (aim.hits && !is_about_vm) || has_harmed(uncovered, fault, index);
 }
 
-static bool has_met_cancel(const struct judge *judge, const struct judge_item *order)
+static bool was_cancelled(const struct judge *judge, const struct judge_item *order)
 {
+    if (order->ended_at == SIM_NEVER || order->cause != CAUSE_CANCELLED) {
+        return false;
+    }
+
     for (uint32_t i = 0; i < judge_scenario(judge)->item_count; i++) {
         const sim_time at = judge_action_start(judge, i);
         if (judge_scenario(judge)->timeline[i].kind == SCENARIO_CANCEL && at != SIM_NEVER &&
@@ -193,11 +197,11 @@ static bool is_explained(const struct uncovered *uncovered, uint32_t index)
     if (has_ended && facts->outcome == OUTCOME_SUCCEEDED) {
         return false; /* An `exec` has run to its end, and its status is the command's own. */
     }
-    if (has_ended && facts->cause == CAUSE_CANCELLED && has_met_cancel(judge, facts)) {
+    if (was_cancelled(judge, facts)) {
         return true;
     }
-    if (facts->control != CONTROL_UNKNOWN) {
-        return facts->control == CONTROL_SUCCEEDS; /* B7 */
+    if (facts->control.outcome != CONTROL_UNKNOWN) {
+        return facts->control.outcome == CONTROL_SUCCEEDS; /* B7 */
     }
 
     enum origin origin = has_ended ? origins[facts->cause] : FROM_ANYTHING;
@@ -242,8 +246,8 @@ static bool fails_by_itself(const struct judge *judge, uint32_t index)
 static bool is_disturbed(const struct uncovered *uncovered, uint32_t index)
 {
     const struct scenario *scenario = uncovered->run->scenario;
-    if (judge_item(uncovered->run->judge, index)->control == CONTROL_SUCCEEDS) {
-        return true; /* B7 */
+    if (judge_item(uncovered->run->judge, index)->control.outcome != CONTROL_UNKNOWN) {
+        return is_explained(uncovered, index); /* B7 */
     }
     if (fails_by_itself(uncovered->run->judge, index)) {
         return false;

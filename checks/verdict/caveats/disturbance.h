@@ -16,7 +16,7 @@
  *      only obstacles of the configuration.
  *  B6. An order that is refused for the state of its VM, such as a backup under way, needs a fault that
  *      has harmed that VM.
- *  B7. A control run without the faults overrules all this, if the order succeeds there or fails alike
+ *  B7. A control run without the faults overrules all this, if the order succeeds there or fails too
  *      (testbed/run/control_run.h). */
 #ifndef ORRERY_CHECKS_VERDICT_CAVEATS_DISTURBANCE_H
 #define ORRERY_CHECKS_VERDICT_CAVEATS_DISTURBANCE_H

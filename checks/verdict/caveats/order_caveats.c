@@ -128,6 +128,16 @@ static void describe_partial_copy(struct report_text *clause, const struct uncov
     }
 }
 
+static void add_control_result(struct report_text *clause, struct control_result control)
+{
+    if (control.other_cause != CAUSE_NONE) {
+        report_add(clause, ", and without the faults for another cause (%s)",
+                   cause_words[control.other_cause]);
+    } else if (control.outcome == CONTROL_FAILS) {
+        report_add(clause, ", also without the faults");
+    }
+}
+
 static void add_failed_orders(struct verdict_list *list, const struct uncovered *uncovered)
 {
     const struct scenario *scenario = uncovered->run->scenario;
@@ -138,9 +148,7 @@ static void add_failed_orders(struct verdict_list *list, const struct uncovered 
             struct report_text clause = {0};
             order_add_failure(&clause, uncovered->run->judge, i);
             if (disturbance_kind_of(uncovered, i, CAVEAT_FAILED_ORDER) == CAVEAT_FAILED_ORDER) {
-                if (judge_item(uncovered->run->judge, i)->control == CONTROL_FAILS_ALIKE) {
-                    report_add(&clause, ", also without the faults");
-                }
+                add_control_result(&clause, judge_item(uncovered->run->judge, i)->control);
                 caveat_add(list, CAVEAT_FAILED_ORDER, scenario->timeline[i].given, clause.bytes);
             } else {
                 caveat_cases_take(&disturbed, scenario->timeline[i].given, clause.bytes);
