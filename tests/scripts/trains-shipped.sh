@@ -6,11 +6,11 @@
 # shellcheck source=tests/lib/tools/frame-by-frame.sh
 . "$root/tests/lib/tools/frame-by-frame.sh"
 
-# Succeeds if a scenario, or one that it extends, has images.
+# Succeeds if a scenario, or one that it extends, has images. `extends` names that one in its own line, or as `file` in the next.
 has_images() { # FILE
     local base
     grep -q '^images:' "$1" && return 0
-    base=$(awk '$1 == "extends:" { print $2 }' "$1" | tr -d "\"'")
+    base=$(awk '$1 == "extends:" { if (NF == 1) getline; print $2 }' "$1" | tr -d "\"'")
     [[ -n $base ]] && has_images "${1%/*}/$base"
 }
 
