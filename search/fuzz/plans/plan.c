@@ -3,6 +3,7 @@
 
 #include "language/scenario_load.h"
 #include "language/storage/scenario_replica.h"
+#include "language/timeline/added_items.h"
 #include "language/timeline/scenario_end.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_resources.h"
@@ -183,8 +184,19 @@ struct planner *planner_new(struct sketch *sketch, const struct worlds *worlds,
     return p;
 }
 
+/* P17 */
+static void excuse_stress_settings(struct planner *p)
+{
+    if (plan_has_stress_settings(&p->plan, p->rules) &&
+        !added_items_make_plan_tree(p->sketch->root)) {
+        sketch_accept_harms_and_gaps(p->sketch, CAVEAT_WRONG_ANSWERS);
+        load_valid_sketch(p);
+    }
+}
+
 struct plan planner_finish(struct planner *planner, struct scenario **scenario)
 {
+    excuse_stress_settings(planner);
     const struct plan plan = planner->plan;
     *scenario = planner->scenario;
     free(planner);
@@ -201,6 +213,7 @@ struct plan plan_write(struct sketch *sketch, const struct worlds *worlds,
         .parent = &world, .step = DRAFT_FAULTS, .number = number, .from = rules->servers.begin};
     struct planner p = {.sketch = sketch, .worlds = worlds, .rules = rules, .parent = parent};
     add_with_ancestors(&p, number > 0 ? &faults : &world);
+    excuse_stress_settings(&p);
     scenario_free(p.scenario);
     return p.plan;
 }

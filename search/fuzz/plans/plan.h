@@ -30,7 +30,9 @@
  *      settled. The repetition runs into any resource that the first attempt did not release.
  * P15. In some plans a fault hits during the recovery from another fault, in a sequence that
  *      random times seldom produce.
- * P16. In some plans orders overlap: on one part, on a VM and its node, or on unrelated parts. */
+ * P16. In some plans orders overlap: on one part, on a VM and its node, or on unrelated parts.
+ * P17. Stress settings may rightly keep a VM down, as a fault may. So a plan that has them but no
+ *      added item, and hence no mark (added_items.h), accepts the same harms and gaps by name. */
 #ifndef ORRERY_SEARCH_PLAN_H
 #define ORRERY_SEARCH_PLAN_H
 

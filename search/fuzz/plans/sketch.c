@@ -108,6 +108,19 @@ void sketch_set(struct sketch *sketch, const char *key, const char *yaml)
     sketch_put(sketch, sketch->root, key, yaml);
 }
 
+void sketch_accept_harms_and_gaps(struct sketch *sketch, enum caveat_kind spared)
+{
+    if (sketch_first(sketch->root, "accept") == NULL) {
+        sketch_set(sketch, "accept", "[]");
+    }
+    for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
+        if (caveat_rows[kind].class != CAVEAT_REMARK && kind != spared) {
+            yaml_tree_append(yaml_tree_get(sketch->root, "accept"),
+                             sketch_parse(sketch, caveat_rows[kind].word));
+        }
+    }
+}
+
 struct yaml_node *sketch_inject(struct sketch *sketch, const char *yaml)
 {
     const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");

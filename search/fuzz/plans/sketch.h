@@ -6,6 +6,7 @@
 #ifndef ORRERY_SEARCH_SKETCH_H
 #define ORRERY_SEARCH_SKETCH_H
 
+#include "language/caveat_kinds.h"
 #include "language/scenario.h"
 
 #include <stdio.h>
@@ -44,6 +45,8 @@ int64_t sketch_quantity(const struct yaml_node *node, enum quantity_kind kind, i
 /* These set a key of `map`, or a top-level key. */
 void sketch_put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml);
 void sketch_set(struct sketch *sketch, const char *key, const char *yaml);
+/* Adds every kind of harm and gap to `accept`, but not `spared`, which may be CAVEAT_KINDS. */
+void sketch_accept_harms_and_gaps(struct sketch *sketch, enum caveat_kind spared);
 /* Appends an item to the timeline and returns it. In `yaml`, undo items may follow the item,
  * separated by commas. */
 struct yaml_node *sketch_inject(struct sketch *sketch, const char *yaml);

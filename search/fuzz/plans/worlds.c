@@ -2,7 +2,6 @@
 #include "search/fuzz/plans/worlds.h"
 
 #include "base/terminal.h"
-#include "language/caveat_kinds.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "language/vms/scenario_images.h"
@@ -95,18 +94,6 @@ bool worlds_check(const struct worlds *worlds)
     return true;
 }
 
-/* Without its expectations, a scenario no longer says which harms and failed steps it means. */
-static void accept_harms_and_gaps(struct sketch *sketch)
-{
-    const char *words = "";
-    for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
-        if (caveat_rows[kind].class != CAVEAT_REMARK) {
-            words = arena_print(&sketch->arena, "%s%s, ", words, caveat_rows[kind].word);
-        }
-    }
-    sketch_set(sketch, "accept", arena_print(&sketch->arena, "[%s]", words));
-}
-
 bool worlds_sketch(const struct worlds *worlds, const struct world_picks *picks,
                    struct sketch *sketch)
 {
@@ -125,7 +112,8 @@ bool worlds_sketch(const struct worlds *worlds, const struct world_picks *picks,
     }
     if (worlds->oracles_only) {
         yaml_tree_remove(sketch->root, "expect");
-        accept_harms_and_gaps(sketch);
+        /* Without its expectations, a scenario no longer says which harms and failed steps it means. */
+        sketch_accept_harms_and_gaps(sketch, CAVEAT_KINDS);
     }
     scenario_free(scenario);
     return true;
