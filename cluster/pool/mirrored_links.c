@@ -65,6 +65,10 @@ void link_break(struct drive_link *link)
     }
     if (link->state != LINK_DOWN || link->attach_tag != 0) {
         link->state = LINK_DOWN;
+        if (link->recorded <= POOL_DRIVE_STALE) {
+            /* The drive may be back before the next census, which then has to report its return. */
+            link->recorded = POOL_DRIVE_STATES;
+        }
         link->attach_tag = 0;
         link->has_marks = false;
         link->is_rerouted = false;

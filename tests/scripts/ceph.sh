@@ -38,6 +38,12 @@ expect_exit 0 "$orrery" run $world --set 'timeline=[{at: 10s, fault: {link: pve1
     --set 'expect=[{reaches: a primary refuses a blocked client}]'
 # Idle primaries notice a reboot that is shorter than the silence.
 holds 'fault: {machine: pve2, crash: true, for: 30ms}' 'lab/rbd.health == healthy' --set 'vms.db.guest.io=[]' --set end.at=20s
+# So does a primary that waits for the monitors meanwhile, and has no copy on that host yet.
+for at in 29500 30000 30500; do
+    expect_exit 0 "$orrery" run scenarios/fuzz/ceph-life.yaml --set 'ranges={copies: [3], rate: [200kB/s], osds: [pve*/disk1]}' \
+        --set "timeline=[{at: 8s, fault: {disk: pve2/disk1, dead: true, for: 16s}}, {at: ${at}ms, fault: {machine: pve2, crash: true, for: 400ms}}]" \
+        --set 'expect=[lab/scratch.health == healthy, pve2/disk1.pool-state == current]' --set end.at=2min --set 'accept=[missing-input]'
+done
 # A host that boots learns from the monitors which others are down.
 stalls 'fault: {machine: pve4, crash: true}}, {at: 12s, fault: {machine: pve2, crash: true, for: 40s}' 41s 44s
 

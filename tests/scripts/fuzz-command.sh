@@ -189,6 +189,9 @@ expect: [db.state != paused]
 YAML
 expect_exit 0 "$orrery" fuzz tight.yaml --faults admin --runs 160
 expect_said 'could not be judged'
+# Stress settings may keep a VM down in a plan without faults too. This one forbids the export.
+expect_exit 0 "$orrery" fuzz "$root/scenarios/fuzz/clones.yaml" --seed 1 --runs 80 --breed --max-down all --artifacts "$scratch/clones"
+
 # A lack of space is no finding if the files that stress settings add do not fit.
 cat >tight.yaml <<'YAML'
 networks: {lan: 1Gbit/s}
