@@ -254,7 +254,7 @@ static sim_time left_off_by_host_at(const struct situation *s, uint32_t vm)
     if (config->guest.machine == SCENARIO_PC || s->vms[vm].skip_reason != SKIP_NONE) {
         return s->now;
     }
-    return max_i64(health->start_refused_at,
+    return max_i64(max_i64(health->start_refused_at, health->lost_pages_at),
                    config->starts_with_node ? JUDGE_NOT_YET : health->lost_host_at);
 }
 

@@ -283,6 +283,15 @@ post_copy+=(--set 'nodes.lone2={memory: 1GiB, nics: [lan]}')
 gives outage/app "$broken" 'move.outcome == succeeded' "${post_copy[@]}"
 gives '' "$broken" 'move.downtime < 20s' "${post_copy[@]}"
 
+# No host boots to start a VM that was lost in post-copy, so the checkup does.
+for ending in 'machine: lone, crash: true, for: 1s' 'link: lone2/lan, down: true, for: 50s'; do
+    for starts in true false; do
+        expect_exit 0 "$orrery" run world.yaml "${post_copy[@]}" --set vms.app.starts-with-node=$starts --set end.at=10min \
+            --set "timeline=[${broken/link: lone2\/lan, down: true, for: 5s/$ending}, {at: 90s, checkup: {}}]" \
+            --set 'expect=[move.outcome == failed, app.state == running]'
+    done
+done
+
 # ---- limits on what had no chance to happen ----
 for limit in 'app.replica.age.max < 2min' 'app.replica.missed == 0' 'each(ap*.replica.sent < 1GiB)'; do
     gives untested-limit/app '' "$limit" "${replica[@]}" --set vms.app.replica.every=5min

@@ -86,6 +86,14 @@ static void take_host_stops(void *context, const struct record *record)
     ((struct judge_vm_health *)context)->lost_host_at = record->time;
 }
 
+static void take_missing_pages(void *context, const struct record *record)
+{
+    const struct vm_missing_pages_fields *said = record_fields(record);
+    if (said->lost) {
+        ((struct judge_vm_health *)context)->lost_pages_at = record->time;
+    }
+}
+
 static void take_refusal(void *context, const struct record *record)
 {
     ((struct judge_vm_health *)context)->start_refused_at = record->time;
@@ -298,6 +306,7 @@ static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
     READS_INTO(vm_record_kinds[VM_CREATED], by_origin, take_created),
     READS(vm_record_kinds[VM_GONE], take_gone),
+    READS_INTO(vm_record_kinds[VM_MISSING_PAGES], by_origin, take_missing_pages),
     READS_INTO(vm_record_kinds[VM_REFUSED], by_origin, take_refusal),
     READS_INTO(vms_record_kinds[VMS_RECORD_LEAVES_OFF], by_text, take_refusal),
     READS_INTO(vms_record_kinds[VMS_RECORD_STOPS], by_text, take_host_stops),
@@ -331,7 +340,8 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->health.vms = arena_alloc(arena, scenario->vm_count * sizeof *state->health.vms);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         struct judge_vm_health *vm = &state->health.vms[i];
-        vm->gone_at = vm->lost_host_at = vm->start_refused_at = vm->placed_at = JUDGE_NOT_YET;
+        vm->gone_at = vm->lost_host_at = vm->lost_pages_at = JUDGE_NOT_YET;
+        vm->start_refused_at = vm->placed_at = JUDGE_NOT_YET;
     }
     state->health.unbound_at = arena_alloc(arena, scenario->link_count * sizeof(sim_time));
     state->health.is_off = arena_alloc(arena, scenario->node_count * sizeof(bool));

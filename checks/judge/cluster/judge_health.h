@@ -29,6 +29,7 @@ struct judge_vm_health {
     /* The following times are those of the latest such event, or JUDGE_NOT_YET. */
     sim_time gone_at;          /* An instance of it ended. */
     sim_time lost_host_at;     /* Its host lost power, or began to stop it. */
+    sim_time lost_pages_at;    /* Its host gave it up in post-copy. */
     sim_time start_refused_at; /* A host did not start it for lack of memory, a LUN or its entry. */
     sim_time placed_at; /* Its cluster chose a node for it, other than for an order to move. */
 };
