@@ -136,9 +136,11 @@ static struct control_result control_result_of(const struct judge *control_judge
         return (struct control_result){.outcome = CONTROL_FAILS};
     }
 
-    return may_answer_fault(control_judge, faulty_judge, order)
-               ? (struct control_result){.outcome = CONTROL_UNKNOWN}
-               : (struct control_result){CONTROL_FAILS, control->cause};
+    if (may_answer_fault(control_judge, faulty_judge, order)) {
+        return (struct control_result){.outcome = CONTROL_UNKNOWN};
+    }
+    return (struct control_result){CONTROL_FAILS,
+                                   control->cause == faulty->cause ? CAUSE_NONE : control->cause};
 }
 
 /* The result has a control_result for each item. */
