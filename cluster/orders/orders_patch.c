@@ -352,7 +352,7 @@ static const char *reason_to_stop(const struct orders *orders, const struct patc
 {
     uint32_t failed = 0;
     for (uint32_t at = 0; at < patch->count; at++) {
-        failed += patch->failed >> at & 1U;
+        failed += (patch->failed >> at & 1U) != 0;
     }
     if (failed > patch->failed_max) {
         return REASON(LIMIT, "too many nodes had failed");
