@@ -375,6 +375,8 @@ enum x86_tap_pace x86_tap_look(struct x86 *cpu);
 bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip);
 /* Reports an exception that is about to be delivered, if a 64-bit user program has caused it. */
 void x86_tap_faults(struct x86 *cpu, uint8_t vector);
+/* Reports a return to user mode with which the run has ended. */
+void x86_tap_end_run(struct x86 *cpu);
 void x86_update_mode(struct x86 *cpu);
 /* Drops all decoded instructions. */
 void x86_drop_blocks(struct x86 *cpu);

@@ -441,7 +441,7 @@ static bool attend(struct x86 *cpu, enum x86_stop *why)
     return true;
 }
 
-enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
+static SIM_INLINE enum x86_stop run_until(struct x86 *cpu, uint64_t until)
 {
     enum x86_stop why;
     guest_mmu_begin(cpu->memory);
@@ -470,4 +470,13 @@ enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
             run_on(cpu, cpu->mode);
         }
     }
+}
+
+enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
+{
+    const enum x86_stop why = run_until(cpu, until);
+    if (cpu->tap != NULL) {
+        x86_tap_end_run(cpu);
+    }
+    return why;
 }

@@ -5,7 +5,9 @@
  *  T2. A tap gets the same events with and without the translator or a debugger. Only a
  *      countdown and a detour are interpreted step by step.
  *  T3. A tap is not part of saved state. A guest that migrates during a detour merely gets a
- *      spurious interrupt. */
+ *      spurious interrupt.
+ *  T4. Each return from the kernel that reaches user code is reported. One that ends x86_run is
+ *      X86_TAP_RETURNED, and also X86_TAP_RETURN in the next run unless the tap is set anew. */
 #ifndef ORRERY_CPU_X86_TAP_H
 #define ORRERY_CPU_X86_TAP_H
 
@@ -14,11 +16,12 @@
 /* Each event but the last three is reported before a user-mode instruction executes. */
 enum x86_tap_event {
     X86_TAP_SYSCALL,
-    X86_TAP_RETURN,  /* the first instruction after a return from the kernel */
-    X86_TAP_COUNTED, /* the countdown has reached 0 */
-    X86_TAP_TRAPPED, /* the kernel has called the function of a trap */
-    X86_TAP_ENTERS,  /* the kernel enters a nested guest anew (N2 of x86_nested.h) */
-    X86_TAP_FAULTS   /* a user-mode instruction has caused an exception; the tap only looks */
+    X86_TAP_RETURN,   /* the first instruction after a return from the kernel */
+    X86_TAP_RETURNED, /* a return from the kernel has ended x86_run; the tap only looks (T4) */
+    X86_TAP_COUNTED,  /* the countdown has reached 0 */
+    X86_TAP_TRAPPED,  /* the kernel has called the function of a trap */
+    X86_TAP_ENTERS,   /* the kernel enters a nested guest anew (N2 of x86_nested.h) */
+    X86_TAP_FAULTS    /* a user-mode instruction has caused an exception; the tap only looks */
 };
 
 /* What an exception has refused. Only a page fault has an access and an address. */
@@ -72,7 +75,7 @@ struct x86_tap {
 };
 
 /* Installs a borrowed tap on a processor that is not running. A return to user mode that has
- * just happened is not reported. */
+ * just happened is not reported again (T4). */
 void x86_set_tap(struct x86 *cpu, const struct x86_tap *tap);
 /* Makes a processor that is not running report to its tap after its next user-mode instruction. */
 void x86_tap_count_one(struct x86 *cpu);

@@ -765,7 +765,7 @@ static void on_work(void *context, struct board_front *front, uint32_t processor
 {
     struct agent *agent = ((struct link_end *)context)->agent;
     nested_pages_follow(agent, front);
-    guest_files_end_slice(agent->files, front, processors);
+    guest_files_end_slice(agent->files, front);
     agent_worked(agent, front, processors, ns);
 }
 

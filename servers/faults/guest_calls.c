@@ -426,6 +426,11 @@ static void on_event(void *context, enum x86_tap_event event, const struct x86_t
         crash_site_see_fault(agent, on);
         return;
     }
+    if (event == X86_TAP_RETURNED) { /* Whoever awaits the result of a call must not miss it. */
+        kvm_handover_see_return(agent, on);
+        track_files(agent, X86_TAP_RETURN, on);
+        return;
+    }
     if (event == X86_TAP_SYSCALL) {
         crash_site_see_call(agent, on);
         guest_units_see_call(agent->units, on);

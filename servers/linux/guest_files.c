@@ -572,27 +572,11 @@ void guest_files_see(struct guest_files *files, enum x86_tap_event event,
     }
 }
 
-void guest_files_end_slice(struct guest_files *files, struct board_front *front,
-                           uint32_t processors)
+void guest_files_end_slice(struct guest_files *files, const struct board_front *front)
 {
-    if (files == NULL) {
-        return;
-    }
-    struct guest_mmu *memory = front_memory(front);
-    files->unsynced.memory = memory;
-    files->loss_count = 0;
-    for (uint32_t i = 0; i < processors && files->call_count > 0; i++) {
-        struct front_registers registers;
-        front_registers(front, i, &registers);
-        struct x86_thread on = {
-            .memory = memory, .general = registers.general, .eip = registers.eip};
-        if (guest_files_want(files, X86_TAP_RETURN, &on)) {
-            const struct linux_kernel *kernel = files->unsynced.kernel;
-            on.kernel_gs_base = linux_kernel_word(memory, kernel->symbols[LINUX_PER_CPU_OFFSETS] +
-                                                              (sizeof(uint64_t) * i));
-            const struct running_thread thread = linux_thread_on(kernel, &on);
-            guest_files_see(files, X86_TAP_RETURN, &thread);
-        }
+    if (files != NULL) {
+        files->unsynced.memory = front_memory(front);
+        files->loss_count = 0;
     }
 }
 

@@ -32,10 +32,8 @@ void guest_files_see(struct guest_files *files, enum x86_tap_event event,
 
 /* Returns the files that may not be on the disks, or NULL if the guest has no memory now. */
 const struct unsynced_files *guest_files_unsynced(const struct guest_files *files);
-/* Notes which instance runs the guest, and ends the calls that returned with the slice's last
- * instruction, since the tap does not report those. */
-void guest_files_end_slice(struct guest_files *files, struct board_front *front,
-                           uint32_t processors);
+/* Notes which instance runs the guest. */
+void guest_files_end_slice(struct guest_files *files, const struct board_front *front);
 /* Notes what is not on the disks when the memory of an instance goes. That is forgotten if the
  * guest goes on without a boot, as after a migration. */
 void guest_files_lose_memory(struct guest_files *files, const struct guest_mmu *memory,

@@ -52,6 +52,14 @@ void x86_tap_faults(struct x86 *cpu, uint8_t vector)
     cpu->tap->sees(cpu->tap->context, X86_TAP_FAULTS, &thread);
 }
 
+void x86_tap_end_run(struct x86 *cpu)
+{
+    if (cpu->tapped_cpl != 3 && is_in_user_program(cpu)) {
+        const struct x86_thread thread = user_thread(cpu, cpu->eip);
+        cpu->tap->sees(cpu->tap->context, X86_TAP_RETURNED, &thread);
+    }
+}
+
 bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
 {
     if (!is_in_user_program(cpu) || cpu->shadow) {

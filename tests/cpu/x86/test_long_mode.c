@@ -1,5 +1,6 @@
 /* Tests the features that a kernel uses in long mode, with small programs that end in an
  * exception. */
+#include "cpu/x86/x86_tap.h"
 #include "tests/cpu/x86/long_machine.h"
 #include "tests/cpu/x86/program.h"
 
@@ -252,6 +253,41 @@ Test(x86_long_mode, programs_end_as_the_manual_says_also_when_saved_after_each_i
                                                            : "");
         machine_close(&m);
     }
+}
+
+struct returns {
+    uint32_t count, at_ends;
+    uint64_t result;
+};
+
+static void count_return(void *context, enum x86_tap_event event, const struct x86_thread *thread)
+{
+    struct returns *returns = context;
+    if (event == X86_TAP_RETURN || event == X86_TAP_RETURNED) {
+        returns->count++;
+        returns->at_ends += event == X86_TAP_RETURNED;
+        returns->result = thread->general[X86_EAX];
+    }
+}
+
+/* The program returns to ring 3 with IRET and with SYSRET. A PC sets its tap before each slice. */
+Test(x86_long_mode, a_tap_sees_each_return_once_wherever_the_slices_end)
+{
+    uint32_t at_ends = 0;
+    for (uint32_t slice = 1; slice <= 4096; slice += 1 + (slice / 16)) {
+        struct machine m;
+        struct returns returns = {0};
+        const struct x86_tap tap = {count_return, &returns};
+        start(&m, &(struct program)PROGRAM_OF(system_call), "intel/haswell-64");
+        do {
+            x86_set_tap(m.cpu, &tap);
+        } while (x86_run(m.cpu, x86_cycles(m.cpu) + slice) == X86_LIMIT);
+        cr_expect_eq(returns.count, 2, "%u returns in slices of %u cycles", returns.count, slice);
+        cr_expect_eq(returns.result, 0x10, "slices of %u cycles", slice);
+        at_ends += returns.at_ends;
+        machine_close(&m);
+    }
+    cr_expect_gt(at_ends, 0);
 }
 
 /* The fast operation for STI must keep the next instruction in the interrupt shadow, whenever
